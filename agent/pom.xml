@@ -135,7 +135,7 @@
               <skip>false</skip>
               <includes>
                 <include>io/raftkv/auth/Tokens*</include>
-                <include>io/raftkv/backup/HostileArchives*</include>
+                <include>io/raftkv/backup/MaliciousArchives*</include>
                 <include>io/raftkv/backup/TarBytes*</include>
                 <include>io/raftkv/campaign/**</include>
                 <include>io/raftkv/disk/Mount*</include>

@@ -182,7 +182,7 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- What the annotations of the commands say, as a class: see PreparedModel. -->
+          <!-- What the annotations of the commands say, as a class: see GeneratedCommandModel. -->
           <execution>
             <id>prepared-tables</id>
             <phase>process-classes</phase>
@@ -192,7 +192,7 @@
             <configuration>
               <target>
                 <property name="tables" value="${project.build.directory}/prepared-tables"/>
-                <java classname="io.raftkv.ctl.ModelTable" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
+                <java classname="io.raftkv.ctl.CommandModelGenerator" classpathref="maven.runtime.classpath" fork="true" failonerror="true">
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
                   <arg value="${tables}"/>
                 </java>

@@ -23,10 +23,10 @@ public final class Authenticator {
 
     private final Optional<Jwts> jwts;
     private final List<byte[]> clusterTokens;
-    private final StoredAccess stored;
+    private final TokenStore stored;
     private final Clock clock;
 
-    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, StoredAccess stored, Clock clock) {
+    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, TokenStore stored, Clock clock) {
         this.jwts = jwts;
         this.clusterTokens = clusterTokens.stream()
                 .map(token -> token.getBytes(StandardCharsets.UTF_8))
@@ -37,11 +37,11 @@ public final class Authenticator {
 
     /** Access control is off: everybody may do everything. @param clusterTokens see {@link #isMember} */
     public static Authenticator off(List<String> clusterTokens) {
-        return new Authenticator(Optional.empty(), clusterTokens, StoredAccess.NONE, Clock.systemUTC());
+        return new Authenticator(Optional.empty(), clusterTokens, TokenStore.NONE, Clock.systemUTC());
     }
 
     /** @param clusterTokens shared by the members of a cluster: two while they change over to a new one */
-    public static Authenticator on(Jwts jwts, List<String> clusterTokens, StoredAccess stored, Clock clock) {
+    public static Authenticator on(Jwts jwts, List<String> clusterTokens, TokenStore stored, Clock clock) {
         return new Authenticator(Optional.of(jwts), clusterTokens, stored, clock);
     }
 

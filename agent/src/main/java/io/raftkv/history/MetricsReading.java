@@ -3,7 +3,7 @@ package io.raftkv.history;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistorySample;
-import io.raftkv.metrics.Observations;
+import io.raftkv.metrics.HistogramCounts;
 import io.raftkv.node.member.PeerStats;
 import java.time.Instant;
 import java.util.List;
@@ -20,11 +20,11 @@ record MetricsReading(
         long nanos,
         long cpuNanos,
         Map<HistoryMetric, Long> figures,
-        Map<HistoryMetric, Observations> times,
+        Map<HistoryMetric, HistogramCounts> times,
         List<PeerStats> peers) {
     /** Before the agent has counted anything. */
     static MetricsReading atStart(long nanos) {
-        return new MetricsReading(nanos, Readings.processorNanos(), Map.of(), Map.of(), List.of());
+        return new MetricsReading(nanos, MetricsSampler.processorNanos(), Map.of(), Map.of(), List.of());
     }
 
     /** What happened between an earlier reading and this one. */
@@ -44,8 +44,8 @@ record MetricsReading(
                     case STATE -> figures.get(measure);
                     case TIME ->
                         TimeUnit.NANOSECONDS.toMicros(times.get(measure)
-                                .since(earlier.times.getOrDefault(measure, Observations.NONE))
-                                .percentile(Readings.P99));
+                                .since(earlier.times.getOrDefault(measure, HistogramCounts.NONE))
+                                .percentile(MetricsSampler.P99));
                 };
         });
     }

@@ -7,7 +7,7 @@ import io.raftkv.auth.AuthException;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Caller;
 import io.raftkv.auth.CallerKind;
-import io.raftkv.http.endpoint.KvAccess;
+import io.raftkv.http.endpoint.AuthorizingKvService;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 
-/** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link KvAccess} to say. */
+/** Who sends a request, and whether its route is for them. Which keys are theirs is for {@link AuthorizingKvService} to say. */
 public final class AccessControl {
     /** Of one address. Beyond them it may not try further JWTs, which are slow to check; nobody is locked out by that. */
     public static final int FAILURES_PER_SECOND = 100;
@@ -24,11 +24,11 @@ public final class AccessControl {
 
     private final Authenticator authenticator;
     private final boolean anonymousAdmin;
-    private final BrowserGuard browsers;
+    private final OriginCheck browsers;
     private final ClientRateLimiter failures;
 
     public AccessControl(
-            Authenticator authenticator, boolean anonymousAdmin, BrowserGuard browsers, ClientRateLimiter failures) {
+            Authenticator authenticator, boolean anonymousAdmin, OriginCheck browsers, ClientRateLimiter failures) {
         this.authenticator = authenticator;
         this.anonymousAdmin = anonymousAdmin;
         this.browsers = browsers;
@@ -53,7 +53,7 @@ public final class AccessControl {
         if (authenticator.enabled()
                 && !anonymousAdmin
                 && (route.effect() == RouteEffect.READS || exchange.isParked())) {
-            exchange.showsOnlyIf(new Standing(authorization, caller, changes));
+            exchange.showsOnlyIf(new AuthRecheck(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {
             case ROLE -> caller.has(route.role());
@@ -73,12 +73,12 @@ public final class AccessControl {
      * Whether credentials still give what they gave. A node that is behind catches up before it answers a read, and may
      * learn on the way that the token was revoked; a watch outlasts many such changes.
      */
-    private final class Standing implements BooleanSupplier {
+    private final class AuthRecheck implements BooleanSupplier {
         private final String authorization;
         private Caller caller;
         private long changes;
 
-        Standing(String authorization, Caller caller, long changes) {
+        AuthRecheck(String authorization, Caller caller, long changes) {
             this.authorization = authorization;
             this.caller = caller;
             this.changes = changes;

@@ -1,6 +1,6 @@
 package io.raftkv.http;
 
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +18,8 @@ final class AuditThread implements AutoCloseable {
 
     private final Runnable fsync;
     private final Semaphore queueSlots = new Semaphore(QUEUED_MAX);
-    private final ScheduledExecutorService thread =
-            new ScheduledThreadPoolExecutor(1, Daemon.named("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+            1, DaemonThreads.named("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
 
     /** @param fsync runs every second, and at the end */

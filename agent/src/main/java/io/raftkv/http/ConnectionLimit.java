@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.metrics.Metrics;
-import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.metrics.MetricsCatalog;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -57,7 +57,7 @@ public final class ConnectionLimit implements Connection.Listener {
     }
 
     private int socketsAboveReserve() {
-        return sockets.size() - socketsMax + Math.min(Admission.RESERVED_FOR_OPERATIONS, socketsMax / 8);
+        return sockets.size() - socketsMax + Math.min(AdmissionControl.RESERVED_FOR_OPERATIONS, socketsMax / 8);
     }
 
     private int count() {
@@ -130,9 +130,9 @@ public final class ConnectionLimit implements Connection.Listener {
     }
 
     public void register(Metrics metrics) {
-        metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS, this::count);
-        metrics.gauge(MetricsCatalogue.HTTP_CONNECTIONS_MAX, this::max);
-        metrics.perPeer(MetricsCatalogue.HTTP_TOP_CLIENT, this::recentTopClient);
+        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS, this::count);
+        metrics.gauge(MetricsCatalog.HTTP_CONNECTIONS_MAX, this::max);
+        metrics.perPeer(MetricsCatalog.HTTP_TOP_CLIENT, this::recentTopClient);
     }
 
     /** Closes connections that take too long to send their headers. A client that sends a byte at a time is never idle. */

@@ -47,7 +47,7 @@ public final class Exchange implements Callback {
 
     private final ServerContext context;
     private final Request request;
-    private final Answer answer;
+    private final ResponseWriter answer;
     private final Callback callback;
     private final String requestId;
     private final long startNanos = System.nanoTime();
@@ -74,7 +74,7 @@ public final class Exchange implements Callback {
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
         this.request = request;
-        this.answer = new Answer(response, context.answerBudget());
+        this.answer = new ResponseWriter(response, context.answerBudget());
         this.callback = callback;
         this.requestId = requestId;
     }
@@ -325,7 +325,7 @@ public final class Exchange implements Callback {
         if (isAnswered()) {
             return;
         }
-        int counted = isCounted(status) ? Answer.weight(content) : 0;
+        int counted = isCounted(status) ? ResponseWriter.weight(content) : 0;
         if (!context.answerBudget().take(counted)) {
             error(ErrorCode.OVERLOADED, "too many large responses are waiting for slow clients", null);
         } else if (handover.claimAnswer()) {
@@ -392,9 +392,9 @@ public final class Exchange implements Callback {
     private void send(int status, HttpField contentType, byte[] content, HttpField more, int counted) {
         Runnable sending = () -> {
             head(contentType, more);
-            if (Answer.weight(content) > 0) {
+            if (ResponseWriter.weight(content) > 0) {
                 // Clients may rest between requests for longer than they may leave an answer in our memory.
-                limitIdlenessToTheEnd(Answer.TAKING_TIME.toMillis());
+                limitIdlenessToTheEnd(ResponseWriter.TAKING_TIME.toMillis());
             }
             answer.send(status, content, counted, this);
         };

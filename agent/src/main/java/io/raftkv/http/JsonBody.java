@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import io.raftkv.api.Json;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
-import io.raftkv.config.NearestName;
+import io.raftkv.config.NameSuggester;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -87,7 +87,7 @@ final class JsonBody {
                     .sorted()
                     .collect(Collectors.toList());
             return "unknown field '" + shortened(unknown.getPropertyName()) + "' at " + place(unknown) + ": "
-                    + NearestName.advice(unknown.getPropertyName(), known);
+                    + NameSuggester.advice(unknown.getPropertyName(), known);
         }
         if (failure instanceof JsonMappingException wrapped
                 && wrapped.getCause() instanceof JsonProcessingException inside) {

@@ -3,7 +3,7 @@ package io.raftkv.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
-import io.raftkv.node.cluster.MemberCalls;
+import io.raftkv.node.cluster.PeerConnectionPolicy;
 import io.raftkv.node.write.RequestPhase;
 import java.io.IOException;
 import java.net.URI;
@@ -50,16 +50,16 @@ public final class LeaderClient implements AutoCloseable {
     private static final List<HttpHeader> PASSED_ON =
             List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
     private static final List<String> NAMES_PASSED_ON =
-            List.of(ApiHeaders.LEASE, AuditTrail.OPERATION, AuditTrail.OPERATOR);
+            List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
     private static final List<HttpHeader> PASSED_BACK =
             List.of(HttpHeader.ETAG, HttpHeader.RETRY_AFTER, HttpHeader.WWW_AUTHENTICATE, HttpHeader.ALLOW);
 
     private final HttpClient client;
-    private final MemberCalls calls;
+    private final PeerConnectionPolicy calls;
     private final ForwardingMark mark;
     private final Duration requestTimeout;
 
-    private LeaderClient(HttpClient client, MemberCalls calls, ForwardingMark mark, Duration requestTimeout) {
+    private LeaderClient(HttpClient client, PeerConnectionPolicy calls, ForwardingMark mark, Duration requestTimeout) {
         this.client = client;
         this.calls = calls;
         this.mark = mark;
@@ -74,14 +74,14 @@ public final class LeaderClient implements AutoCloseable {
     public static LeaderClient start(
             Executor executor,
             SslContextFactory.Client tls,
-            MemberCalls calls,
+            PeerConnectionPolicy calls,
             ForwardingMark mark,
             Duration requestTimeout,
             int headBytesMax)
             throws IOException {
         ClientConnector connector = new ClientConnector();
         connector.setSelectors(1);
-        connector.setSslContextFactory(tls == null ? new UnconfiguredTls() : tls);
+        connector.setSslContextFactory(tls == null ? new LazyDefaultClientTls() : tls);
         HttpClientTransport transport = new HttpClientTransportOverHTTP(connector);
         // The thread that reads an answer passes it on; else Jetty would wake another one each time.
         transport.setInvocationType(InvocationType.NON_BLOCKING);

@@ -13,6 +13,6 @@ public final class PlaintextRejectorFactory extends AbstractConnectionFactory {
 
     @Override
     public Connection newConnection(Connector connector, EndPoint endPoint) {
-        return configure(new PlainRefusal(connector, endPoint), connector, endPoint);
+        return configure(new PlaintextRejector(connector, endPoint), connector, endPoint);
     }
 }

@@ -1,19 +1,19 @@
 package io.raftkv.http;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.access.CertificateInUse;
 import io.raftkv.api.access.CertificateValidity;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.TlsPorts;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.CertificateNames;
-import io.raftkv.tls.Credentials;
+import io.raftkv.tls.CertificateReloader;
 import io.raftkv.tls.PemFiles;
-import io.raftkv.tls.PortFiles;
-import io.raftkv.tls.WatchedFiles;
-import io.raftkv.util.Daemon;
+import io.raftkv.tls.PortTlsFiles;
+import io.raftkv.tls.TlsCredentials;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -29,51 +29,51 @@ import java.util.stream.Stream;
 public final class PortCertificates implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    private final Optional<TlsSetup> http;
-    private final Optional<WatchedFiles> members;
-    private final List<WatchedFiles> all;
+    private final Optional<JettyTls> http;
+    private final Optional<CertificateReloader> members;
+    private final List<CertificateReloader> all;
     /** Of its own, because a file system may hang. There is none without TLS. */
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Daemon.named("certificates"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("certificates"));
 
-    private PortCertificates(Optional<TlsSetup> http, Optional<WatchedFiles> members) {
+    private PortCertificates(Optional<JettyTls> http, Optional<CertificateReloader> members) {
         this.http = http;
         this.members = members;
-        this.all = Stream.concat(http.map(TlsSetup::files).stream(), members.stream())
+        this.all = Stream.concat(http.map(JettyTls::files).stream(), members.stream())
                 .toList();
     }
 
     /** @throws IOException if the files of a port cannot be used */
     public static PortCertificates watch(AgentConfig config) throws IOException {
-        PortCertificates ports = new PortCertificates(TlsSetup.of(config), ofMembers(config));
+        PortCertificates ports = new PortCertificates(JettyTls.of(config), ofMembers(config));
         long millis = LOOK_EVERY.toMillis();
-        for (WatchedFiles port : ports.all) {
+        for (CertificateReloader port : ports.all) {
             ports.thread.scheduleWithFixedDelay(port::look, millis, millis, TimeUnit.MILLISECONDS);
         }
         return ports;
     }
 
-    private static Optional<WatchedFiles> ofMembers(AgentConfig config) throws IOException {
-        Optional<PortFiles> files = TlsPorts.raft(config);
-        return files.isPresent() ? Optional.of(new WatchedFiles(files.get())) : Optional.empty();
+    private static Optional<CertificateReloader> ofMembers(AgentConfig config) throws IOException {
+        Optional<PortTlsFiles> files = TlsPorts.raft(config);
+        return files.isPresent() ? Optional.of(new CertificateReloader(files.get())) : Optional.empty();
     }
 
-    public Optional<TlsSetup> http() {
+    public Optional<JettyTls> http() {
         return http;
     }
 
     /** For the Raft port. */
-    public Optional<WatchedFiles> members() {
+    public Optional<CertificateReloader> members() {
         return members;
     }
 
     /** For {@code /health}. Ports that share their files have one problem. */
-    public List<Problem> problems() {
+    public List<HealthProblem> problems() {
         return all.stream()
                 .flatMap(port -> port.problem().stream())
                 .distinct()
-                .map(reason -> new Problem(
-                        Problem.CERTIFICATE,
+                .map(reason -> new HealthProblem(
+                        HealthProblem.CERTIFICATE,
                         "the new TLS files cannot be used, so the previous files remain active: " + reason,
                         "correct the files before you restart this node; it reloads them automatically"))
                 .toList();
@@ -84,11 +84,11 @@ public final class PortCertificates implements AutoCloseable {
         for (Path file :
                 all.stream().map(port -> port.files().certificate()).distinct().toList()) {
             metrics.gauge(
-                    MetricsCatalogue.TLS_NOT_AFTER,
+                    MetricsCatalog.TLS_NOT_AFTER,
                     () -> firstToExpire(file).getNotAfter().toInstant().getEpochSecond(),
                     file.toString());
             metrics.gauge(
-                    MetricsCatalogue.TLS_NOT_BEFORE,
+                    MetricsCatalog.TLS_NOT_BEFORE,
                     () -> firstToExpire(file).getNotBefore().toInstant().getEpochSecond(),
                     file.toString());
         }
@@ -106,8 +106,8 @@ public final class PortCertificates implements AutoCloseable {
         return all.stream().map(PortCertificates::inUse).toList();
     }
 
-    private static CertificateInUse inUse(WatchedFiles port) {
-        Credentials current = port.current();
+    private static CertificateInUse inUse(CertificateReloader port) {
+        TlsCredentials current = port.current();
         X509Certificate certificate = current.certificate();
         return new CertificateInUse(
                 port.port(),

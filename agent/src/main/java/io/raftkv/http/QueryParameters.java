@@ -3,8 +3,8 @@ package io.raftkv.http;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.config.NearestName;
-import io.raftkv.config.Values;
+import io.raftkv.config.NameSuggester;
+import io.raftkv.config.ValueParsers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -54,7 +54,7 @@ public final class QueryParameters {
         }
         if (!known.contains(name)) {
             throw bad("unknown query parameter " + quoted(name) + ": "
-                    + (known.isEmpty() ? "this route accepts none" : NearestName.advice(name, known)));
+                    + (known.isEmpty() ? "this route accepts none" : NameSuggester.advice(name, known)));
         }
         if (values.putIfAbsent(name, value) != null) {
             throw bad("query parameter " + quoted(name) + " is given twice");
@@ -138,7 +138,7 @@ public final class QueryParameters {
     /** For how long the client wants to wait for a change. */
     public Optional<Duration> patience() {
         try {
-            Optional<Duration> patience = text(WAIT).map(Values::duration);
+            Optional<Duration> patience = text(WAIT).map(ValueParsers::duration);
             if (patience.isPresent() && patience.get().compareTo(WAIT_MAX) > 0) {
                 throw bad(NO_PATIENCE);
             }

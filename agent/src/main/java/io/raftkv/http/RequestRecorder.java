@@ -4,7 +4,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.auth.AuthFailure;
 import io.raftkv.metrics.HttpMetrics;
 import io.raftkv.metrics.RouteMeter;
-import io.raftkv.metrics.Tally;
+import io.raftkv.metrics.UsageCounters;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +24,10 @@ public final class RequestRecorder {
     private final SlowOperationLog slow;
     private final boolean accessLog;
     private final HttpMetrics metrics;
-    private final Tally tally;
-    private final AuditTrail audit;
-    private final FailingWrites failingWrites;
-    private final RejectedCredentials rejections = new RejectedCredentials(System::nanoTime);
+    private final UsageCounters tally;
+    private final AgentAuditLog audit;
+    private final WriteFailureDetector failingWrites;
+    private final AuthFailureLog rejections = new AuthFailureLog(System::nanoTime);
 
     // Filled before the server starts and only read afterwards.
     private final Map<Route, RouteMeter> meters = new IdentityHashMap<>();
@@ -38,9 +38,9 @@ public final class RequestRecorder {
             SlowOperationLog slow,
             boolean accessLog,
             HttpMetrics metrics,
-            Tally tally,
-            AuditTrail audit,
-            FailingWrites failingWrites,
+            UsageCounters tally,
+            AgentAuditLog audit,
+            WriteFailureDetector failingWrites,
             List<Route> routes) {
         this.inFlight = inFlight;
         this.slow = slow;
@@ -124,8 +124,8 @@ public final class RequestRecorder {
      * Says where requests come from that are rejected because of their credentials. Whoever guesses tokens sends many, so
      * the log has the first one at once, and then one line in ten seconds.
      */
-    static final class RejectedCredentials {
-        private static final Logger LOG = LoggerFactory.getLogger(RejectedCredentials.class);
+    static final class AuthFailureLog {
+        private static final Logger LOG = LoggerFactory.getLogger(AuthFailureLog.class);
         private static final long NANOS_BETWEEN_LINES = TimeUnit.SECONDS.toNanos(10);
 
         private final LongSupplier nanoClock;
@@ -134,7 +134,7 @@ public final class RequestRecorder {
         private Long saidNanos;
         private long unsaid;
 
-        RejectedCredentials(LongSupplier nanoClock) {
+        AuthFailureLog(LongSupplier nanoClock) {
             this.nanoClock = nanoClock;
         }
 

@@ -1,7 +1,7 @@
 package io.raftkv.http;
 
 import io.raftkv.api.Role;
-import io.raftkv.http.endpoint.KvAccess;
+import io.raftkv.http.endpoint.AuthorizingKvService;
 import java.time.Duration;
 import java.util.List;
 
@@ -36,7 +36,7 @@ public record Route(
         ROLE,
         /** And whoever has the cluster token. */
         MEMBERS_TOO,
-        /** Also who has the role below some prefix only: the endpoint reaches no other keys ({@link KvAccess}). */
+        /** Also who has the role below some prefix only: the endpoint reaches no other keys ({@link AuthorizingKvService}). */
         PER_KEY
     }
 

@@ -4,7 +4,7 @@ import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.auth.Authenticator;
 import io.raftkv.auth.Jwts;
-import io.raftkv.auth.StoredAccess;
+import io.raftkv.auth.TokenStore;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.MemoryBudget;
@@ -12,14 +12,14 @@ import io.raftkv.config.Secret;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.history.Chronicle;
-import io.raftkv.history.Readings;
+import io.raftkv.history.HistoryRecorder;
+import io.raftkv.history.MetricsSampler;
+import io.raftkv.http.JettyTls;
+import io.raftkv.http.LazyDefaultClientTls;
 import io.raftkv.http.PortCertificates;
-import io.raftkv.http.TlsSetup;
-import io.raftkv.http.UnconfiguredTls;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
-import io.raftkv.http.server.WaitingServer;
+import io.raftkv.http.server.StartupServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.metrics.SnapshotTrigger;
 import io.raftkv.metrics.WalMetrics;
@@ -27,15 +27,15 @@ import io.raftkv.node.NodeListener;
 import io.raftkv.node.NodeResources;
 import io.raftkv.node.RunningNode;
 import io.raftkv.node.WalCounters;
-import io.raftkv.node.bootstrap.ClusterContacts;
-import io.raftkv.node.bootstrap.Identity;
-import io.raftkv.node.bootstrap.NodeStart;
+import io.raftkv.node.bootstrap.NodeStartup;
+import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.MemberCalls;
 import io.raftkv.node.cluster.NodeIdentity;
-import io.raftkv.node.member.HttpClusterContacts;
+import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.node.member.HttpPeerClient;
 import io.raftkv.raft.jraft.JraftEngine;
 import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
@@ -70,7 +70,7 @@ final class Agent {
     private final PreparedNode prepared;
     private final RunningNode node;
     private final HttpServer http;
-    private final Chronicle chronicle;
+    private final HistoryRecorder chronicle;
 
     private Agent(
             PortCertificates certificates,
@@ -78,7 +78,7 @@ final class Agent {
             PreparedNode prepared,
             RunningNode node,
             HttpServer http,
-            Chronicle chronicle) {
+            HistoryRecorder chronicle) {
         this.certificates = certificates;
         this.client = client;
         this.prepared = prepared;
@@ -96,7 +96,11 @@ final class Agent {
      * @throws IOException if a disk or a port fails
      */
     static Agent start(
-            LoadedConfig loaded, boolean throwaway, BuildInfo build, Chronicle chronicle, Consumer<Throwable> fatal)
+            LoadedConfig loaded,
+            boolean throwaway,
+            BuildInfo build,
+            HistoryRecorder chronicle,
+            Consumer<Throwable> fatal)
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
@@ -104,19 +108,20 @@ final class Agent {
         HttpClient client = startedClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);
         AtomicReference<BooleanSupplier> caughtUp = new AtomicReference<>(() -> false);
-        MemberCalls calls = new MemberCalls(config, () -> caughtUp.get().getAsBoolean());
-        ClusterContacts contacts = throwaway ? ClusterContacts.NOBODY : new HttpClusterContacts(client, token, calls);
+        PeerConnectionPolicy calls =
+                new PeerConnectionPolicy(config, () -> caughtUp.get().getAsBoolean());
+        PeerClient contacts = throwaway ? PeerClient.NOBODY : new HttpPeerClient(client, token, calls);
         WalCounters walFigures = new WalCounters();
         Metrics metrics = Metrics.create();
 
-        PreparedNode prepared =
-                prepared(config, certificates, disk, contacts, build, new MeteredWal(walFigures, metrics.wal()));
+        PreparedNode prepared = prepared(
+                config, certificates, disk, contacts, build, new MetricsWalListener(walFigures, metrics.wal()));
         if (prepared.wal().tornBytes() > 0) {
             metrics.wal().tornTailCut();
         }
         Path data = config.storage().dataDir();
-        metrics.wal().diskFailed(LastFailure.ofDisk(data).epochSeconds());
-        metrics.raft().hung(LastFailure.hang(data).epochSeconds());
+        metrics.wal().diskFailed(FailureMarker.ofDisk(data).epochSeconds());
+        metrics.raft().hung(FailureMarker.hang(data).epochSeconds());
         NodeIdentity self = identity(config, prepared, build);
         DisposableState state = state(config, disk, prepared);
         NodeResources parts = new NodeResources(
@@ -141,7 +146,7 @@ final class Agent {
                 options -> JraftEngine.start(
                         options, certificates.members(), config.raft().tls().plain()),
                 contacts,
-                new MeteredNode(metrics, chronicle),
+                new MetricsNodeListener(metrics, chronicle),
                 version(self, build),
                 fatal);
         caughtUp.set(node.access()::isCurrent);
@@ -160,7 +165,7 @@ final class Agent {
                 certificates,
                 metrics);
         chronicle.started(
-                takesPart, new Readings(node.status(), node.cluster(), metrics), build.version(), self.epoch());
+                takesPart, new MetricsSampler(node.status(), node.cluster(), metrics), build.version(), self.epoch());
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -207,12 +212,12 @@ final class Agent {
             AgentConfig config,
             PortCertificates certificates,
             Disk disk,
-            ClusterContacts contacts,
+            PeerClient contacts,
             BuildInfo build,
             WalListener walListener)
             throws StartRefusedException, IOException, InterruptedException {
-        try (WaitingServer port = new WaitingServer(config, certificates.http())) {
-            return NodeStart.prepare(
+        try (StartupServer port = new StartupServer(config, certificates.http())) {
+            return NodeStartup.prepare(
                     config,
                     disk,
                     contacts,
@@ -225,9 +230,9 @@ final class Agent {
     /**
      * The client for hellos and joins. Over TLS it uses the certificates of {@code tls.*}, like forwarded requests do.
      */
-    static HttpClient startedClient(Optional<TlsSetup> tls) throws IOException {
+    static HttpClient startedClient(Optional<JettyTls> tls) throws IOException {
         ClientConnector connector = new ClientConnector();
-        connector.setSslContextFactory(tls.map(TlsSetup::client).orElseGet(UnconfiguredTls::new));
+        connector.setSslContextFactory(tls.map(JettyTls::client).orElseGet(LazyDefaultClientTls::new));
         HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
         client.setFollowRedirects(false);
         client.setUserAgentField(null);
@@ -240,7 +245,7 @@ final class Agent {
     }
 
     private static NodeIdentity identity(AgentConfig config, PreparedNode prepared, BuildInfo build) {
-        Identity identity = prepared.identity();
+        StoredIdentity identity = prepared.identity();
         return new NodeIdentity(
                 identity.nodeId(),
                 prepared.self(),
@@ -260,7 +265,7 @@ final class Agent {
         return prepared.state(disk, config.storage().dataDir().resolve("state"), options);
     }
 
-    private static Authenticator authenticator(AgentConfig config, StoredAccess stored) {
+    private static Authenticator authenticator(AgentConfig config, TokenStore stored) {
         List<String> clusterTokens = texts(config.auth().clusterTokens());
         return config.auth().enabled()
                 ? Authenticator.on(jwts(config), clusterTokens, stored, Clock.systemUTC())
@@ -289,12 +294,12 @@ final class Agent {
     }
 
     /** Counts what the node does by itself, and tells the chronicle what is an event. */
-    static final class MeteredNode implements NodeListener {
+    static final class MetricsNodeListener implements NodeListener {
         private final Metrics metrics;
-        private final Chronicle chronicle;
+        private final HistoryRecorder chronicle;
         private final AtomicBoolean snapshotsFail = new AtomicBoolean();
 
-        MeteredNode(Metrics metrics, Chronicle chronicle) {
+        MetricsNodeListener(Metrics metrics, HistoryRecorder chronicle) {
             this.metrics = metrics;
             this.chronicle = chronicle;
         }
@@ -349,11 +354,11 @@ final class Agent {
     }
 
     /** Passes what the log does to the metrics, and to the original listener. */
-    static final class MeteredWal implements WalListener {
+    static final class MetricsWalListener implements WalListener {
         private final WalCounters figures;
         private final WalMetrics metrics;
 
-        MeteredWal(WalCounters figures, WalMetrics metrics) {
+        MetricsWalListener(WalCounters figures, WalMetrics metrics) {
             this.figures = figures;
             this.metrics = metrics;
         }

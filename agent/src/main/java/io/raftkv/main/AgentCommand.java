@@ -9,7 +9,7 @@ import io.raftkv.config.EnvironmentFile;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.TlsPorts;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
                     + " example RAFTKV_STORAGE__DATA_DIR. Flags override the environment, which overrides the file."
         },
         mixinStandardHelpOptions = true,
-        versionProvider = AgentCommand.Version.class,
+        versionProvider = AgentCommand.VersionProvider.class,
         footerHeading = "%nExamples:%n",
         footer = {
             "  raftkv-agent --config /etc/raftkv/config.yaml",
@@ -115,7 +115,8 @@ final class AgentCommand implements Callable<Integer> {
             return AgentExitCode.OK.value();
         }
         // On a busy machine, seconds pass before the node handles signals itself.
-        StopSignal.handle(signal -> LastLine.thenHalt(() -> err.println(signal.endOfStart()), signal.exitCodeAtOnce()));
+        StopSignal.handle(
+                signal -> FatalExit.thenHalt(() -> err.println(signal.endOfStart()), signal.exitCodeAtOnce()));
         LoadedConfig loaded;
         try {
             loaded = validate ? ConfigLoader.check(sources()) : ConfigLoader.load(sources());
@@ -143,7 +144,7 @@ final class AgentCommand implements Callable<Integer> {
             return AgentExitCode.FAILURE.value();
         }
         // A rehearsal or a test copy may be a child of the service, and must stay out of its history.
-        Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : ServiceSupervisor.cacheDirectory();
+        Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
         AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
         return outcome == RUNNING && rehearsed != null ? process.rehearse(rehearsed, err) : outcome;
@@ -154,7 +155,7 @@ final class AgentCommand implements Callable<Integer> {
             Stream.concat(loaded.warnings().stream(), TlsPorts.validate(loaded.config()).stream())
                     .forEach(warning -> err.println("warning: " + warning));
         } catch (IOException e) {
-            err.println("raftkv-agent: " + ProblemWords.of(e));
+            err.println("raftkv-agent: " + ErrorMessages.of(e));
             return AgentExitCode.FAILURE;
         }
         spec.commandLine().getOut().println("configuration is valid");
@@ -192,7 +193,7 @@ final class AgentCommand implements Callable<Integer> {
     }
 
     /** What {@code --version} prints. */
-    static final class Version implements picocli.CommandLine.IVersionProvider {
+    static final class VersionProvider implements picocli.CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
             return new String[] {BuildInfo.load().line()};

@@ -5,9 +5,9 @@ import io.raftkv.config.AgentConfig;
 import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.UnresolvedAddress;
-import io.raftkv.history.Chronicle;
+import io.raftkv.history.HistoryRecorder;
 import io.raftkv.node.bootstrap.StartRefusedException;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -31,9 +31,9 @@ final class AgentProcess {
     private final LoadedConfig loaded;
     private final boolean throwaway;
     private final BuildInfo build;
-    private final Chronicle chronicle;
-    private final FatalStop fatal;
-    private final ServiceSupervisor supervisor = new ServiceSupervisor();
+    private final HistoryRecorder chronicle;
+    private final FatalErrorHandler fatal;
+    private final SystemdNotifier supervisor = new SystemdNotifier();
     private final Thread starting = Thread.currentThread();
     private final AtomicReference<StopSignal> stopRequest = new AtomicReference<>();
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -45,8 +45,8 @@ final class AgentProcess {
         this.throwaway = throwaway;
         this.config = loaded.config();
         this.build = build;
-        this.chronicle = new Chronicle(config.storage().dataDir(), cacheDirectory);
-        this.fatal = new FatalStop(config.storage().dataDir(), chronicle);
+        this.chronicle = new HistoryRecorder(config.storage().dataDir(), cacheDirectory);
+        this.fatal = new FatalErrorHandler(config.storage().dataDir(), chronicle);
     }
 
     /**
@@ -89,7 +89,7 @@ final class AgentProcess {
     /** After {@link #run}. @return the exit code */
     int rehearse(AgentTrainingScope extent, PrintWriter err) {
         try {
-            new Rehearsal(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
+            new TrainingRun(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
             return AgentExitCode.OK.value();
         } catch (IOException | InterruptedException | InvalidConfigException | StartRefusedException e) {
             return ended(err, "raftkv-agent: the warm-up run failed: " + reason(e), AgentExitCode.FAILURE);
@@ -118,8 +118,8 @@ final class AgentProcess {
     }
 
     private void watchLongStart() {
-        LongStart start = new LongStart(supervisor::startTakes);
-        for (sleep(LongStart.LOOK_EVERY); agent == null; sleep(LongStart.LOOK_EVERY)) {
+        StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::startTakes);
+        for (sleep(StartupTimeoutExtender.LOOK_EVERY); agent == null; sleep(StartupTimeoutExtender.LOOK_EVERY)) {
             start.look();
         }
     }
@@ -131,13 +131,13 @@ final class AgentProcess {
                 // A terminal that is closed often sends two.
                 return;
             }
-            LastLine.thenHalt(
+            FatalExit.thenHalt(
                     () -> log.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
             sleep(STOP_LIMIT);
-            LastLine.thenHalt(
+            FatalExit.thenHalt(
                     () -> log.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
                             STOP_LIMIT.toSeconds(),
@@ -169,11 +169,11 @@ final class AgentProcess {
         log.info("agent stopping reason=\"{}\"", signal.description());
         supervisor.stopping();
         running.stop(signal.description(), STOP_LIMIT.dividedBy(2));
-        LastLine.thenHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
+        FatalExit.thenHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
     }
 
     private static void thread(String name, Runnable task) {
-        Daemon.start(name, task);
+        DaemonThreads.start(name, task);
     }
 
     static void sleep(Duration duration) {
@@ -188,7 +188,7 @@ final class AgentProcess {
      * Asks systemd for more time while a start makes progress. Reading every byte of a restored copy, or replaying a
      * long log, can take longer than a service may for its start. A start that makes no progress gets no more time.
      */
-    static final class LongStart {
+    static final class StartupTimeoutExtender {
         static final Duration LOOK_EVERY = Duration.ofMinutes(1);
         /** Long enough for several checks. */
         static final Duration MORE = Duration.ofMinutes(5);
@@ -202,12 +202,12 @@ final class AgentProcess {
         private final Consumer<Duration> extension;
         private long before;
 
-        LongStart(Consumer<Duration> extension) {
+        StartupTimeoutExtender(Consumer<Duration> extension) {
             this(COUNTERS, extension);
         }
 
         /** @param counters as in proc(5), {@code /proc/pid/io} */
-        LongStart(Path counters, Consumer<Duration> extension) {
+        StartupTimeoutExtender(Path counters, Consumer<Duration> extension) {
             this.counters = counters;
             this.extension = extension;
         }

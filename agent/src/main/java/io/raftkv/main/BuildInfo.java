@@ -4,7 +4,7 @@ import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.node.BinaryFormats;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.command.CommandCodec;
-import io.raftkv.node.bootstrap.OwnFormats;
+import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.Wal;
 import java.io.IOException;
@@ -25,22 +25,22 @@ record BuildInfo(String version, String revision) {
             "snapshot", SnapshotManifest.FORMAT_VERSION_FIRST,
             "command", CommandCodec.VERSION_FIRST,
             "backup", BackupManifest.FORMAT_VERSION,
-            "protocol", OwnFormats.READ.newest("protocol"));
+            "protocol", AgentFormats.READ.newest("protocol"));
 
     /** The lowest versions of them that are still read. */
     static final Map<String, Integer> OLDEST = Map.of(
             "wal",
             1,
             "snapshot",
-            OwnFormats.READ.oldest("snapshot"),
+            AgentFormats.READ.oldest("snapshot"),
             "command",
-            OwnFormats.READ.oldest("command"),
+            AgentFormats.READ.oldest("command"),
             "backup",
             BackupManifest.FORMAT_VERSION_FIRST,
             "protocol",
-            OwnFormats.READ.oldest("protocol"),
+            AgentFormats.READ.oldest("protocol"),
             TokenApi.FORMAT,
-            OwnFormats.READ.oldest(TokenApi.FORMAT));
+            AgentFormats.READ.oldest(TokenApi.FORMAT));
 
     private static final String RESOURCE = "build.properties";
 
@@ -67,6 +67,6 @@ record BuildInfo(String version, String revision) {
     BinaryFormats formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new BinaryFormats(version, revision, writable, OLDEST, OwnFormats.TIMED);
+        return new BinaryFormats(version, revision, writable, OLDEST, AgentFormats.TIMED);
     }
 }

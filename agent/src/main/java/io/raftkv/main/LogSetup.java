@@ -54,11 +54,11 @@ final class LogSetup {
 
     static void apply(String format, String level, LoggerContext context) {
         context.reset();
-        ConsoleAppender<ILoggingEvent> appender = new LogLines();
+        ConsoleAppender<ILoggingEvent> appender = new ErrorDowngradingAppender();
         appender.setContext(context);
         appender.setTarget("System.err");
         appender.setEncoder(encoder(format, context));
-        appender.addFilter(new RepeatedWarnings(System::nanoTime));
+        appender.addFilter(new RepeatedWarningFilter(System::nanoTime));
         appender.start();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
@@ -89,7 +89,7 @@ final class LogSetup {
         }
         LayoutWrappingEncoder<ILoggingEvent> text = new LayoutWrappingEncoder<>();
         text.setContext(context);
-        text.setLayout(new TextLine(context));
+        text.setLayout(new TextLineLayout(context));
         text.start();
         return text;
     }
@@ -98,11 +98,11 @@ final class LogSetup {
      * One log event as one line of text. Whatever a library logs has the level {@code LIB}: most of it is chatter, which
      * a reader wants to leave out. In JSON the name of the logger tells that.
      */
-    private static final class TextLine extends LayoutBase<ILoggingEvent> {
+    private static final class TextLineLayout extends LayoutBase<ILoggingEvent> {
         private final PatternLayout own;
         private final PatternLayout library;
 
-        TextLine(LoggerContext context) {
+        TextLineLayout(LoggerContext context) {
             this.own = layout("%-5level", context);
             this.library = layout("LIB  ", context);
         }
@@ -163,7 +163,7 @@ final class LogSetup {
      * <p>This appender and its filter see only what is logged. Logback asks its "turbo filters" each time that a library
      * wants to know whether somebody debugs it, which Jetty does all the time.
      */
-    static final class LogLines extends ConsoleAppender<ILoggingEvent> {
+    static final class ErrorDowngradingAppender extends ConsoleAppender<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
             super.append(event.getLevel() == Level.ERROR && !isOwn(event) ? warning(event) : event);
@@ -187,7 +187,7 @@ final class LogSetup {
      * line that matters. Figures make no difference, such as the index in {@code lastLogIndex=17}: a member that is
      * overloaded refuses one entry after the other.
      */
-    static final class RepeatedWarnings extends Filter<ILoggingEvent> {
+    static final class RepeatedWarningFilter extends Filter<ILoggingEvent> {
         private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
         private static final Pattern FIGURE = Pattern.compile("=\\d+");
         /** Some messages are never the same, so the oldest ones are forgotten. */
@@ -196,7 +196,7 @@ final class LogSetup {
         private final LongSupplier nanoTime;
         private final Map<String, Long> saidNanos = new LinkedHashMap<>();
 
-        RepeatedWarnings(LongSupplier nanoTime) {
+        RepeatedWarningFilter(LongSupplier nanoTime) {
             this.nanoTime = nanoTime;
         }
 

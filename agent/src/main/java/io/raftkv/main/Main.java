@@ -1,9 +1,9 @@
 package io.raftkv.main;
 
 import io.raftkv.api.AgentExitCode;
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.offline.OfflineCommand;
-import io.raftkv.util.UnreadableText;
+import io.raftkv.util.InvalidUtf8;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +17,9 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        LibraryShortcuts.take();
+        StartupProperties.take();
         LogSetup.initial();
-        Optional<String> unreadable = UnreadableText.describe(List.of(arguments));
+        Optional<String> unreadable = InvalidUtf8.describe(List.of(arguments));
         if (unreadable.isPresent()) {
             System.err.println("raftkv-agent: " + unreadable.get() + "; use a terminal that is set to UTF-8");
             System.exit(AgentExitCode.USAGE.value());
@@ -32,7 +32,7 @@ public final class Main {
 
     private static Duration duration(String text) {
         try {
-            return Values.duration(text);
+            return ValueParsers.duration(text);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.TypeConversionException(e.getMessage());
         }
@@ -47,14 +47,14 @@ public final class Main {
                                 ? OfflineCommand.forArguments(arguments)
                                 : new OfflineCommand())
                 .addSubcommand(new TokenCommand())
-                .addSubcommand(new InTurnCommand())
+                .addSubcommand(new CoordinatedRestartCommand())
                 .setUsageHelpWidth(HELP_WIDTH)
                 .registerConverter(Duration.class, Main::duration)
                 .setExecutionStrategy(parsed -> {
                     if (agent.isThrowaway()) {
-                        InputWatch.start(
+                        ParentMonitor.start(
                                 System.in,
-                                () -> LastLine.thenHalt(
+                                () -> FatalExit.thenHalt(
                                         () -> System.err.println(
                                                 "raftkv-agent: stopped, because the process that started it with"
                                                         + " --throwaway has exited"),

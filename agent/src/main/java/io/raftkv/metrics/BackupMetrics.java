@@ -11,10 +11,10 @@ public final class BackupMetrics {
     private final LongAdder bytes;
 
     BackupMetrics(Metrics metrics) {
-        sent = metrics.counter(MetricsCatalogue.BACKUP_STREAMS, "success");
-        failed = metrics.counter(MetricsCatalogue.BACKUP_STREAMS, "failure");
-        bytes = metrics.counter(MetricsCatalogue.BACKUP_BYTES);
-        metrics.gauge(MetricsCatalogue.BACKUP_RUNNING, running::get);
+        sent = metrics.counter(MetricsCatalog.BACKUP_STREAMS, "success");
+        failed = metrics.counter(MetricsCatalog.BACKUP_STREAMS, "failure");
+        bytes = metrics.counter(MetricsCatalog.BACKUP_BYTES);
+        metrics.gauge(MetricsCatalog.BACKUP_RUNNING, running::get);
     }
 
     public RunningBackup running() {

@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** All histograms of one name, one per set of label values. */
-final class HistogramFamily extends CatalogueCollector {
+final class HistogramFamily extends CatalogCollector {
     private final Map<Labels, AdderHistogram> histograms = new ConcurrentHashMap<>();
 
-    HistogramFamily(MetricsCatalogue definition) {
+    HistogramFamily(MetricsCatalog definition) {
         super(definition);
     }
 
@@ -19,9 +19,9 @@ final class HistogramFamily extends CatalogueCollector {
         return histograms.computeIfAbsent(labels(labelValues), ignored -> buckets.histogram());
     }
 
-    Observations observed(String... labelValues) {
+    HistogramCounts observed(String... labelValues) {
         AdderHistogram histogram = histograms.get(labels(labelValues));
-        return new Observations(
+        return new HistogramCounts(
                 histogram.bounds,
                 Arrays.stream(histogram.counts).mapToLong(LongAdder::sum).toArray());
     }

@@ -22,12 +22,12 @@ public final class HttpMetrics {
     /** @param authFailureReasons every value that {@link #authFailed} will be called with */
     public HttpMetrics(Metrics metrics, Supplier<Number> inFlight, List<String> authFailureReasons) {
         this.metrics = metrics;
-        metrics.gauge(MetricsCatalogue.HTTP_IN_FLIGHT, inFlight);
-        overload = metrics.counter(MetricsCatalogue.HTTP_REJECTED, "overload");
-        bodyTooLarge = metrics.counter(MetricsCatalogue.HTTP_REJECTED, "body_too_large");
-        rateLimit = metrics.counter(MetricsCatalogue.HTTP_REJECTED, "rate_limit");
+        metrics.gauge(MetricsCatalog.HTTP_IN_FLIGHT, inFlight);
+        overload = metrics.counter(MetricsCatalog.HTTP_REJECTED, "overload");
+        bodyTooLarge = metrics.counter(MetricsCatalog.HTTP_REJECTED, "body_too_large");
+        rateLimit = metrics.counter(MetricsCatalog.HTTP_REJECTED, "rate_limit");
         for (String reason : authFailureReasons) {
-            authFailures.put(reason, metrics.counter(MetricsCatalogue.AUTH_FAILURES, reason));
+            authFailures.put(reason, metrics.counter(MetricsCatalog.AUTH_FAILURES, reason));
         }
         unmatched = route("other", UNMATCHED);
     }
@@ -36,18 +36,18 @@ public final class HttpMetrics {
     public RouteMeter route(String method, String template) {
         LongAdder[] byClass = new LongAdder[CLASSES.length];
         for (int i = 0; i < CLASSES.length; i++) {
-            byClass[i] = metrics.counter(MetricsCatalogue.HTTP_REQUESTS, method, template, CLASSES[i]);
+            byClass[i] = metrics.counter(MetricsCatalog.HTTP_REQUESTS, method, template, CLASSES[i]);
         }
         return new RouteMeter(
                 byClass,
-                metrics.histogram(MetricsCatalogue.HTTP_DURATION, HistogramBuckets.LATENCY, method, template),
+                metrics.histogram(MetricsCatalog.HTTP_DURATION, HistogramBuckets.LATENCY, method, template),
                 sizes.computeIfAbsent(method, this::sizeMeter));
     }
 
     private SizeMeter sizeMeter(String method) {
         return new SizeMeter(
-                metrics.histogram(MetricsCatalogue.HTTP_REQUEST_SIZE, HistogramBuckets.BYTES, method),
-                metrics.histogram(MetricsCatalogue.HTTP_RESPONSE_SIZE, HistogramBuckets.BYTES, method));
+                metrics.histogram(MetricsCatalog.HTTP_REQUEST_SIZE, HistogramBuckets.BYTES, method),
+                metrics.histogram(MetricsCatalog.HTTP_RESPONSE_SIZE, HistogramBuckets.BYTES, method));
     }
 
     /** For requests that fit no route. */

@@ -36,12 +36,12 @@ public final class Metrics {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, prometheus, Clock.SYSTEM);
     private final ExpositionFormats formats = ExpositionFormats.init();
-    private final Map<MetricsCatalogue, HistogramFamily> histograms = new EnumMap<>(MetricsCatalogue.class);
+    private final Map<MetricsCatalog, HistogramFamily> histograms = new EnumMap<>(MetricsCatalog.class);
 
     // Micrometer refers to the objects behind function counters weakly: somebody must hold them.
     private final Collection<Object> held = new ConcurrentLinkedQueue<>();
 
-    private final Tally tally = new Tally();
+    private final UsageCounters tally = new UsageCounters();
     private final WalMetrics wal;
     private final SnapshotMetrics snapshots;
     private final RaftMetrics raft;
@@ -54,12 +54,12 @@ public final class Metrics {
         this.raft = new RaftMetrics(this);
         this.backups = new BackupMetrics(this);
         long loadedSeconds = System.currentTimeMillis() / 1000;
-        gauge(MetricsCatalogue.CONFIG_LOADED, () -> loadedSeconds);
+        gauge(MetricsCatalog.CONFIG_LOADED, () -> loadedSeconds);
     }
 
     public static Metrics create() {
         Metrics metrics = new Metrics();
-        JvmFigures.register(metrics.prometheus);
+        JvmMetricsRegistration.register(metrics.prometheus);
         return metrics;
     }
 
@@ -79,17 +79,17 @@ public final class Metrics {
         return raft;
     }
 
-    public Tally tally() {
+    public UsageCounters tally() {
         return tally;
     }
 
     /** What a histogram holds now. */
-    public synchronized Observations observed(MetricsCatalogue metric, String... labelValues) {
+    public synchronized HistogramCounts observed(MetricsCatalog metric, String... labelValues) {
         return histograms.get(metric).observed(labelValues);
     }
 
     /** A counter, at 0. */
-    public LongAdder counter(MetricsCatalogue metric, String... labelValues) {
+    public LongAdder counter(MetricsCatalog metric, String... labelValues) {
         LongAdder adder = new LongAdder();
         held.add(adder);
         counter(metric, adder::sum, labelValues);
@@ -97,7 +97,7 @@ public final class Metrics {
     }
 
     /** A counter whose value is kept elsewhere. */
-    public void counter(MetricsCatalogue metric, LongSupplier value, String... labelValues) {
+    public void counter(MetricsCatalog metric, LongSupplier value, String... labelValues) {
         held.add(value);
         FunctionCounter.builder(metric.metric(), value, LongSupplier::getAsLong)
                 .description(metric.help())
@@ -106,7 +106,7 @@ public final class Metrics {
     }
 
     /** A gauge, read at each scrape. */
-    public void gauge(MetricsCatalogue metric, Supplier<Number> value, String... labelValues) {
+    public void gauge(MetricsCatalog metric, Supplier<Number> value, String... labelValues) {
         Gauge.builder(metric.metric(), value)
                 .description(metric.help())
                 .tags(tags(metric, PrometheusMetricKind.GAUGE, labelValues))
@@ -114,12 +114,12 @@ public final class Metrics {
     }
 
     /** A gauge or a counter with one series per member, read at each scrape. */
-    public void perPeer(MetricsCatalogue metric, Supplier<Map<String, Double>> byPeer) {
+    public void perPeer(MetricsCatalog metric, Supplier<Map<String, Double>> byPeer) {
         prometheus.register(new PeerSeries(metric, byPeer));
     }
 
     /** A histogram, at 0; a second call with the same label values returns the first one's. */
-    synchronized AdderHistogram histogram(MetricsCatalogue metric, HistogramBuckets buckets, String... labelValues) {
+    synchronized AdderHistogram histogram(MetricsCatalog metric, HistogramBuckets buckets, String... labelValues) {
         Check.argument(metric.kind() == PrometheusMetricKind.HISTOGRAM, "%s is a %s", metric.metric(), metric.kind());
         HistogramFamily family = histograms.get(metric);
         if (family == null) {
@@ -130,7 +130,7 @@ public final class Metrics {
         return family.with(buckets, labelValues);
     }
 
-    private static Tags tags(MetricsCatalogue metric, PrometheusMetricKind kind, String... values) {
+    private static Tags tags(MetricsCatalog metric, PrometheusMetricKind kind, String... values) {
         Check.argument(metric.kind() == kind, "%s is a %s", metric.metric(), metric.kind());
         Check.argument(
                 values.length == metric.labels().size(), "%s has the labels %s", metric.metric(), metric.labels());
@@ -156,10 +156,10 @@ public final class Metrics {
     }
 
     /** One series per member, which disappears when the member is removed. */
-    static final class PeerSeries extends CatalogueCollector {
+    static final class PeerSeries extends CatalogCollector {
         private final Supplier<Map<String, Double>> byPeer;
 
-        PeerSeries(MetricsCatalogue definition, Supplier<Map<String, Double>> byPeer) {
+        PeerSeries(MetricsCatalog definition, Supplier<Map<String, Double>> byPeer) {
             super(definition);
             this.byPeer = byPeer;
         }

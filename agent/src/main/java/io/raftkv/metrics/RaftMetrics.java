@@ -29,21 +29,21 @@ public final class RaftMetrics {
     private volatile double hungSeconds;
 
     RaftMetrics(Metrics metrics) {
-        leaderChanges = metrics.counter(MetricsCatalogue.RAFT_LEADER_CHANGES);
-        electionsWon = metrics.counter(MetricsCatalogue.RAFT_ELECTIONS, "won");
-        committed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "committed");
-        failed = metrics.counter(MetricsCatalogue.RAFT_PROPOSALS, "failed");
+        leaderChanges = metrics.counter(MetricsCatalog.RAFT_LEADER_CHANGES);
+        electionsWon = metrics.counter(MetricsCatalog.RAFT_ELECTIONS, "won");
+        committed = metrics.counter(MetricsCatalog.RAFT_PROPOSALS, "committed");
+        failed = metrics.counter(MetricsCatalog.RAFT_PROPOSALS, "failed");
         for (ProposalFailure failure : ProposalFailure.values()) {
             String label = failure.name().toLowerCase(Locale.ROOT);
-            failedBy.put(failure, metrics.counter(MetricsCatalogue.RAFT_PROPOSALS_FAILED, label));
+            failedBy.put(failure, metrics.counter(MetricsCatalog.RAFT_PROPOSALS_FAILED, label));
         }
-        commit = metrics.histogram(MetricsCatalogue.RAFT_COMMIT_DURATION, HistogramBuckets.LATENCY);
-        apply = metrics.histogram(MetricsCatalogue.RAFT_APPLY_DURATION, HistogramBuckets.LATENCY);
-        readIndex = metrics.histogram(MetricsCatalogue.RAFT_READ_INDEX_DURATION, HistogramBuckets.LATENCY);
-        metrics.gauge(MetricsCatalogue.RAFT_RECENT_LEADER_CHANGES, this::countRecentLeaderChanges);
-        metrics.gauge(MetricsCatalogue.RAFT_PROPOSALS_PENDING, pending::sum);
-        metrics.gauge(MetricsCatalogue.REPLICA_DIVERGENCE, () -> diverged ? 1 : 0);
-        metrics.gauge(MetricsCatalogue.HANG, () -> hungSeconds);
+        commit = metrics.histogram(MetricsCatalog.RAFT_COMMIT_DURATION, HistogramBuckets.LATENCY);
+        apply = metrics.histogram(MetricsCatalog.RAFT_APPLY_DURATION, HistogramBuckets.LATENCY);
+        readIndex = metrics.histogram(MetricsCatalog.RAFT_READ_INDEX_DURATION, HistogramBuckets.LATENCY);
+        metrics.gauge(MetricsCatalog.RAFT_RECENT_LEADER_CHANGES, this::countRecentLeaderChanges);
+        metrics.gauge(MetricsCatalog.RAFT_PROPOSALS_PENDING, pending::sum);
+        metrics.gauge(MetricsCatalog.REPLICA_DIVERGENCE, () -> diverged ? 1 : 0);
+        metrics.gauge(MetricsCatalog.HANG, () -> hungSeconds);
     }
 
     /** @param epochSeconds when an earlier process of this node ended itself because it hung; 0 if none has */

@@ -19,14 +19,14 @@ public final class SnapshotMetrics {
     SnapshotMetrics(Metrics metrics) {
         for (SnapshotTrigger trigger : SnapshotTrigger.values()) {
             String label = trigger.name().toLowerCase(Locale.ROOT);
-            made.put(trigger, metrics.counter(MetricsCatalogue.SNAPSHOTS, "success", label));
-            failed.put(trigger, metrics.counter(MetricsCatalogue.SNAPSHOTS, "failure", label));
+            made.put(trigger, metrics.counter(MetricsCatalog.SNAPSHOTS, "success", label));
+            failed.put(trigger, metrics.counter(MetricsCatalog.SNAPSHOTS, "failure", label));
         }
-        duration = metrics.histogram(MetricsCatalogue.SNAPSHOT_DURATION, HistogramBuckets.LONG);
-        received = metrics.counter(MetricsCatalogue.RAFT_SNAPSHOT_INSTALLS, "received", "success");
-        scrubbedBytes = metrics.counter(MetricsCatalogue.SCRUB_BYTES);
-        scrubErrors = metrics.counter(MetricsCatalogue.SCRUB_ERRORS);
-        metrics.gauge(MetricsCatalogue.SNAPSHOT_LAST_FAILURE, () -> lastFailureMillis.get() / 1000.0);
+        duration = metrics.histogram(MetricsCatalog.SNAPSHOT_DURATION, HistogramBuckets.LONG);
+        received = metrics.counter(MetricsCatalog.RAFT_SNAPSHOT_INSTALLS, "received", "success");
+        scrubbedBytes = metrics.counter(MetricsCatalog.SCRUB_BYTES);
+        scrubErrors = metrics.counter(MetricsCatalog.SCRUB_ERRORS);
+        metrics.gauge(MetricsCatalog.SNAPSHOT_LAST_FAILURE, () -> lastFailureMillis.get() / 1000.0);
     }
 
     public void made(SnapshotTrigger trigger, long nanos) {

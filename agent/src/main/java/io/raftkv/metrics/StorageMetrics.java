@@ -20,14 +20,14 @@ public final class StorageMetrics {
                 if (outcome != StorageOutcome.CACHE_HIT || cacheEnabled) {
                     counters.put(
                             outcome,
-                            metrics.counter(MetricsCatalogue.STORAGE_OPERATIONS, label(operation), label(outcome)));
+                            metrics.counter(MetricsCatalog.STORAGE_OPERATIONS, label(operation), label(outcome)));
                 }
             }
             outcomes.put(operation, counters);
             durations.put(
                     operation,
-                    metrics.histogram(MetricsCatalogue.STORAGE_DURATION, HistogramBuckets.LATENCY, label(operation)));
-            slow.put(operation, metrics.counter(MetricsCatalogue.SLOW_OPERATIONS, label(operation)));
+                    metrics.histogram(MetricsCatalog.STORAGE_DURATION, HistogramBuckets.LATENCY, label(operation)));
+            slow.put(operation, metrics.counter(MetricsCatalog.SLOW_OPERATIONS, label(operation)));
         }
     }
 

@@ -24,23 +24,23 @@ public final class WalMetrics {
     private volatile double diskFailedSeconds;
 
     WalMetrics(Metrics metrics) {
-        force = metrics.histogram(MetricsCatalogue.WAL_FSYNC, HistogramBuckets.FORCE);
-        batchSize = metrics.histogram(MetricsCatalogue.WAL_BATCH_SIZE, HistogramBuckets.COUNT);
-        batchWait = metrics.histogram(MetricsCatalogue.WAL_BATCH_WAIT, HistogramBuckets.LATENCY);
-        appendedBytes = metrics.counter(MetricsCatalogue.WAL_APPENDED_BYTES);
-        appendedEntries = metrics.counter(MetricsCatalogue.WAL_APPENDED_ENTRIES);
-        appendErrors = metrics.counter(MetricsCatalogue.WAL_ERRORS, "append", "io");
-        forceErrors = metrics.counter(MetricsCatalogue.WAL_ERRORS, "fsync", "io");
-        readErrors = metrics.counter(MetricsCatalogue.WAL_ERRORS, "read", "io");
-        corruptReads = metrics.counter(MetricsCatalogue.WAL_ERRORS, "read", "corrupt");
-        tornTails = metrics.counter(MetricsCatalogue.WAL_ERRORS, "read", "torn_tail");
-        compactions = metrics.counter(MetricsCatalogue.COMPACTIONS, "success");
-        failedCompactions = metrics.counter(MetricsCatalogue.COMPACTIONS, "failure");
-        reclaimedBytes = metrics.counter(MetricsCatalogue.COMPACTION_RECLAIMED);
-        compactionTook = metrics.histogram(MetricsCatalogue.COMPACTION_DURATION, HistogramBuckets.LATENCY);
-        metrics.gauge(MetricsCatalogue.COMPACTION_LAST_SUCCESS, () -> lastCompactionMillis.get() / 1000.0);
-        metrics.gauge(MetricsCatalogue.WAL_REPLAY, () -> replayNanos.get() / 1e9);
-        metrics.gauge(MetricsCatalogue.DISK_FAILURE, () -> diskFailedSeconds);
+        force = metrics.histogram(MetricsCatalog.WAL_FSYNC, HistogramBuckets.FORCE);
+        batchSize = metrics.histogram(MetricsCatalog.WAL_BATCH_SIZE, HistogramBuckets.COUNT);
+        batchWait = metrics.histogram(MetricsCatalog.WAL_BATCH_WAIT, HistogramBuckets.LATENCY);
+        appendedBytes = metrics.counter(MetricsCatalog.WAL_APPENDED_BYTES);
+        appendedEntries = metrics.counter(MetricsCatalog.WAL_APPENDED_ENTRIES);
+        appendErrors = metrics.counter(MetricsCatalog.WAL_ERRORS, "append", "io");
+        forceErrors = metrics.counter(MetricsCatalog.WAL_ERRORS, "fsync", "io");
+        readErrors = metrics.counter(MetricsCatalog.WAL_ERRORS, "read", "io");
+        corruptReads = metrics.counter(MetricsCatalog.WAL_ERRORS, "read", "corrupt");
+        tornTails = metrics.counter(MetricsCatalog.WAL_ERRORS, "read", "torn_tail");
+        compactions = metrics.counter(MetricsCatalog.COMPACTIONS, "success");
+        failedCompactions = metrics.counter(MetricsCatalog.COMPACTIONS, "failure");
+        reclaimedBytes = metrics.counter(MetricsCatalog.COMPACTION_RECLAIMED);
+        compactionTook = metrics.histogram(MetricsCatalog.COMPACTION_DURATION, HistogramBuckets.LATENCY);
+        metrics.gauge(MetricsCatalog.COMPACTION_LAST_SUCCESS, () -> lastCompactionMillis.get() / 1000.0);
+        metrics.gauge(MetricsCatalog.WAL_REPLAY, () -> replayNanos.get() / 1e9);
+        metrics.gauge(MetricsCatalog.DISK_FAILURE, () -> diskFailedSeconds);
     }
 
     /** One group commit went out. @param oldestWaitNanos how long its first operation had waited */

@@ -17,15 +17,14 @@ public final class WatchMetrics {
 
     /** @param parked streams and waiting requests together */
     public WatchMetrics(Metrics metrics, IntSupplier parked, Supplier<Number> historyRevisions) {
-        metrics.gauge(MetricsCatalogue.WATCH_STREAMS, streams::get);
-        metrics.gauge(MetricsCatalogue.WAITING_REQUESTS, () -> Math.max(0, parked.getAsInt() - streams.get()));
-        metrics.gauge(MetricsCatalogue.WATCH_HISTORY_REVISIONS, historyRevisions);
-        changes = metrics.counter(MetricsCatalogue.WATCH_CHANGES_SENT);
-        delay = metrics.histogram(MetricsCatalogue.WATCH_DELAY, HistogramBuckets.LATENCY);
+        metrics.gauge(MetricsCatalog.WATCH_STREAMS, streams::get);
+        metrics.gauge(MetricsCatalog.WAITING_REQUESTS, () -> Math.max(0, parked.getAsInt() - streams.get()));
+        metrics.gauge(MetricsCatalog.WATCH_HISTORY_REVISIONS, historyRevisions);
+        changes = metrics.counter(MetricsCatalog.WATCH_CHANGES_SENT);
+        delay = metrics.histogram(MetricsCatalog.WATCH_DELAY, HistogramBuckets.LATENCY);
         for (StreamEndReason end : StreamEndReason.values()) {
             ended.put(
-                    end,
-                    metrics.counter(MetricsCatalogue.WATCH_ENDED, end.name().toLowerCase(Locale.ROOT)));
+                    end, metrics.counter(MetricsCatalog.WATCH_ENDED, end.name().toLowerCase(Locale.ROOT)));
         }
     }
 

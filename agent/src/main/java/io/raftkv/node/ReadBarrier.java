@@ -1,6 +1,6 @@
 package io.raftkv.node;
 
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.raft.RaftEngine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ final class ReadBarrier {
     }
 
     private CompletableFuture<Long> again(Throwable failure, long begun) {
-        boolean late = Leadership.unwrap(failure) instanceof TimeoutException;
+        boolean late = LeaderTracker.unwrap(failure) instanceof TimeoutException;
         if (!late || System.nanoTime() - begun >= requestTimeout.toNanos()) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +22,7 @@ final class ReaderPool implements Executor, AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-            Daemon.named("raftkv-reader"));
+            DaemonThreads.named("raftkv-reader"));
 
     @Override
     public void execute(Runnable task) {

@@ -1,62 +1,62 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.access.TokenApi;
 import io.raftkv.api.cluster.PeerStorageStatus;
 import io.raftkv.api.node.VersionResponse;
-import io.raftkv.auth.StoredAccess;
+import io.raftkv.auth.TokenStore;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.MemoryBudget;
-import io.raftkv.node.bootstrap.ClusterContacts;
-import io.raftkv.node.bootstrap.OwnFormats;
+import io.raftkv.node.bootstrap.AgentFormats;
+import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.StartRefusedException;
 import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.ConfigurationChanges;
-import io.raftkv.node.cluster.LeaderDuties;
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.LeaseRecord;
 import io.raftkv.node.cluster.LeaseService;
 import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
-import io.raftkv.node.cluster.OperationLeases;
+import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.cluster.TimedFormats;
-import io.raftkv.node.expiry.Deadlines;
-import io.raftkv.node.expiry.Expiry;
+import io.raftkv.node.cluster.TtlFeatureGate;
+import io.raftkv.node.expiry.ExpiryScheduler;
+import io.raftkv.node.expiry.ExpiryState;
+import io.raftkv.node.expiry.RaftSessionService;
 import io.raftkv.node.expiry.SessionService;
-import io.raftkv.node.expiry.Sessions;
-import io.raftkv.node.fencing.Fence;
-import io.raftkv.node.fencing.LogReach;
-import io.raftkv.node.fencing.LoggedMembers;
+import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.fencing.HelloSender;
+import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.KnownPeerUrls;
+import io.raftkv.node.fencing.MatchIndexRecorder;
 import io.raftkv.node.fencing.MatchIndexStore;
-import io.raftkv.node.fencing.PeerExchange;
+import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.fencing.PeerUrls;
-import io.raftkv.node.fencing.PeerVerification;
-import io.raftkv.node.fencing.StartInquiry;
-import io.raftkv.node.fencing.StateHashHistory;
+import io.raftkv.node.fencing.StartupFenceCheck;
 import io.raftkv.node.fencing.StoppedEngine;
-import io.raftkv.node.member.AskedAgents;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.ClusterView;
-import io.raftkv.node.member.CompactionEntries;
-import io.raftkv.node.member.EpochOpening;
-import io.raftkv.node.member.Introductions;
+import io.raftkv.node.member.CompactionNoOpWriter;
+import io.raftkv.node.member.EpochInitializer;
+import io.raftkv.node.member.HelloHandler;
+import io.raftkv.node.member.JoinProbe;
 import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.LeadershipTransfer;
-import io.raftkv.node.member.MembershipIntents;
+import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
-import io.raftkv.node.member.VoterStorage;
-import io.raftkv.node.token.AccessDirectory;
-import io.raftkv.node.token.CarriedTokens;
-import io.raftkv.node.token.TokenChanges;
+import io.raftkv.node.member.VoterDiskMonitor;
+import io.raftkv.node.token.PreservedTokens;
+import io.raftkv.node.token.RaftTokenService;
+import io.raftkv.node.token.ReplicatedTokenStore;
 import io.raftkv.node.token.TokenService;
-import io.raftkv.node.watch.Watches;
+import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.write.CommandWriter;
 import io.raftkv.raft.EngineOptions;
 import io.raftkv.raft.EngineRole;
@@ -96,38 +96,38 @@ public final class RunningNode implements AutoCloseable {
     private final NodeResources parts;
     private final ServingGate gate = new ServingGate();
     private final MemberDirectory directory = new MemberDirectory();
-    private final AccessDirectory access;
-    private final TokenChanges tokens;
+    private final ReplicatedTokenStore access;
+    private final RaftTokenService tokens;
     private final PeerUrls peerUrls;
     private final LeaseRecord leaseRecord = new LeaseRecord();
     private final MatchIndexStore reachRecord = new MatchIndexStore();
     private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
     private final DiskReserve reserve;
-    private final DeletedFiles deletedFiles;
-    private final VoterStorage voterStorage;
+    private final DataDirMonitor deletedFiles;
+    private final VoterDiskMonitor voterStorage;
     private final ReplicatedState state;
-    private final Optional<Watches> watches;
-    private final NodeEvents events;
+    private final Optional<WatchHub> watches;
+    private final EngineEventDispatcher events;
     private final ReaderPool readers = new ReaderPool();
     private final ReaderPool scanners = new ReaderPool();
-    private final Fence fence;
+    private final NodeFencer fence;
     private final RaftEngine engine;
     private final Proposer proposer;
     private final LeadershipTransfer transfer;
-    private final LeaderDuties duties;
-    private final Draining draining;
-    private final OperationLeases leases;
-    private final AutomaticSnapshots snapshots;
+    private final LeaderExecutor duties;
+    private final DrainController draining;
+    private final OperationLeaseService leases;
+    private final SnapshotScheduler snapshots;
     private final SpaceReclaimer reclaimer;
     private final StallMonitor stalls;
-    private final PeerExchange exchange;
-    private final Upkeep upkeep;
-    private final KeyValueService keyValues;
-    private final Deadlines deadlines;
-    private final Expiry expiry;
-    private final Sessions sessions;
+    private final HelloSender exchange;
+    private final MaintenanceTasks upkeep;
+    private final ReplicatedKvService keyValues;
+    private final ExpiryState deadlines;
+    private final ExpiryScheduler expiry;
+    private final RaftSessionService sessions;
     private final MembershipService membership;
-    private final NodeStatus status;
+    private final LocalNodeService status;
 
     /** Starts the engine with these options. */
     @FunctionalInterface
@@ -146,7 +146,7 @@ public final class RunningNode implements AutoCloseable {
     public static RunningNode start(
             NodeResources parts,
             EngineStarter starter,
-            ClusterContacts client,
+            PeerClient client,
             NodeListener listener,
             VersionResponse version,
             Consumer<Throwable> fatal)
@@ -157,7 +157,7 @@ public final class RunningNode implements AutoCloseable {
     private RunningNode(
             NodeResources parts,
             EngineStarter starter,
-            ClusterContacts client,
+            PeerClient client,
             NodeListener listener,
             VersionResponse version,
             Consumer<Throwable> fatal)
@@ -168,7 +168,7 @@ public final class RunningNode implements AutoCloseable {
         NodeOptions options = new NodeOptions(config);
         Duration contactWindow = options.contactWindow();
         this.parts = parts;
-        gate.close(NotServingReason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
+        gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
         ReadCache cache = new ReadCache(
                 config.cache().enabled(),
                 config.cache().maxSize(),
@@ -181,38 +181,39 @@ public final class RunningNode implements AutoCloseable {
                 config.storage().reserveBytes());
         reserve.measure();
         directory.load(parts.state());
-        access = new AccessDirectory(self.nodeId(), self.clusterId().toString());
+        access = new ReplicatedTokenStore(self.nodeId(), self.clusterId().toString());
         access.load(parts.state());
-        CarriedTokens carried = new CarriedTokens(parts.disk(), config.storage().dataDir());
+        PreservedTokens carried =
+                new PreservedTokens(parts.disk(), config.storage().dataDir());
         peerUrls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
         leaseRecord.load(parts.state());
         reachRecord.load(parts.state());
-        deadlines = new Deadlines(parts.state(), System::nanoTime);
+        deadlines = new ExpiryState(parts.state(), System::nanoTime);
         deadlines.load(parts.state());
         reachRecord.search(parts.wal().wal(), parts.state().header().applied().index());
-        fence = new Fence(self, stopped(), gate, () -> directory.records(self), parts.identityFile(), fatal);
+        fence = new NodeFencer(self, stopped(), gate, () -> directory.records(self), parts.identityFile(), fatal);
         fence.recall(parts.ahead());
-        deletedFiles = new DeletedFiles(
+        deletedFiles = new DataDirMonitor(
                 self.nodeId(),
                 config.storage().dataDir(),
                 this::filesAreAtTheirNames,
                 this::isClusterSafeWithoutThisNode,
                 fence::deleted);
-        StateHashHistory hashes =
-                new StateHashHistory(self.nodeId(), directory::voters, fence::diverged, listener::replicasDiffer);
-        state = new SampledState(
-                new StoredState(
+        DivergenceDetector hashes =
+                new DivergenceDetector(self.nodeId(), directory::voters, fence::diverged, listener::replicasDiffer);
+        state = new HashingState(
+                new PersistentReplicatedState(
                         parts.disk(),
                         parts.state(),
                         parts.snapshots(),
                         SnapshotMembers.origin(self),
                         config.storage().snapshotsKeep()),
                 hashes,
-                Long.getLong(STATE_HASH_INTERVAL, StateHashHistory.INTERVAL_ENTRIES));
-        WatchedKeys watched = new WatchedKeys(gate);
+                Long.getLong(STATE_HASH_INTERVAL, DivergenceDetector.INTERVAL_ENTRIES));
+        WatchNodeAdapter watched = new WatchNodeAdapter(gate);
         watches = options.watches()
-                .map(limits -> new Watches(watched, parts.state().header().revision(), limits));
-        events = new NodeEvents(
+                .map(limits -> new WatchHub(watched, parts.state().header().revision(), limits));
+        events = new EngineEventDispatcher(
                 parts.state(),
                 cache,
                 List.of(directory, access, leaseRecord, reachRecord, deadlines),
@@ -224,15 +225,15 @@ public final class RunningNode implements AutoCloseable {
         engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
         fence.watch(engine);
         ReplayTimer replay = new ReplayTimer(engine, lastIndexAtStart, listener, System::nanoTime);
-        Leadership leadership = new Leadership(engine, directory);
+        LeaderTracker leadership = new LeaderTracker(engine, directory);
         events.onNewLeader(leadership::announceNewLeader);
         proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, deadlines::reading, listener);
         CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, timeout);
         ClusterView view = new ClusterView(self, engine, directory, peers, reachRecord, contactWindow);
         transfer = new LeadershipTransfer(engine, view, leadership, contactWindow, timeout);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
-        ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, timeout);
-        EpochOpening epoch = new EpochOpening(
+        MembershipWriter changes = new MembershipWriter(engine, writer, leadership, upToDate, timeout);
+        EpochInitializer epoch = new EpochInitializer(
                 self,
                 engine,
                 parts.state(),
@@ -245,24 +246,26 @@ public final class RunningNode implements AutoCloseable {
                 config.raft().enabled(),
                 directory,
                 changes,
-                new AskedAgents(client, new StartInquiry(self, parts.state().header(), client)::mine),
+                new JoinProbe(client, new StartupFenceCheck(self, parts.state().header(), client)::mine),
                 this::laterFormats);
         RemoveProcedure removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
-        MembershipIntents intents =
-                new MembershipIntents(self, directory, changes, epoch, promotion, removal, upToDate);
-        duties = new LeaderDuties(fatal);
+        MembershipReconciler intents =
+                new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
+        duties = new LeaderExecutor(fatal);
         duties.regularly(intents::carryOn);
-        voterStorage = new VoterStorage(self, this::storage, engine, view, transfer, System::nanoTime);
+        voterStorage = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
         duties.regularly(voterStorage::look);
         reclaimer = new SpaceReclaimer(parts, engine, reserve, gate, fatal);
-        duties.regularly(new CompactionEntries(reclaimer::isCompacting, view, changes));
+        duties.regularly(new CompactionNoOpWriter(reclaimer::isCompacting, view, changes));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
-        draining = new Draining(self, gate, transfer, duties);
-        leases = new OperationLeases(leaseRecord, changes, duties, gate, System::nanoTime, System::currentTimeMillis);
+        draining = new DrainController(self, gate, transfer, duties);
+        leases = new OperationLeaseService(
+                leaseRecord, changes, duties, gate, System::nanoTime, System::currentTimeMillis);
         duties.regularly(leases::look);
-        tokens = new TokenChanges(self, access, directory, changes, duties, gate, events::revision, Clock.systemUTC());
-        LogReach reach = new LogReach(
+        tokens = new RaftTokenService(
+                self, access, directory, changes, duties, gate, events::revision, Clock.systemUTC());
+        MatchIndexRecorder reach = new MatchIndexRecorder(
                 self,
                 engine,
                 parts.wal().wal(),
@@ -274,11 +277,11 @@ public final class RunningNode implements AutoCloseable {
                 System::nanoTime);
         duties.regularly(reach::look);
         duties.regularly(draining::keepLeadershipAway);
-        Introductions introductions = new Introductions(
+        HelloHandler introductions = new HelloHandler(
                 self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, this::storage);
-        LoggedMembers asked = new LoggedMembers(self, peerUrls, reachRecord, state::header);
-        exchange = new PeerExchange(client, asked::urls, introductions::mine, introductions::answered);
-        PeerVerification askingBack = new PeerVerification(
+        KnownPeerUrls asked = new KnownPeerUrls(self, peerUrls, reachRecord, state::header);
+        exchange = new HelloSender(client, asked::urls, introductions::mine, introductions::answered);
+        HelloVerifier askingBack = new HelloVerifier(
                 self,
                 config.tls().takesPlain(),
                 directory,
@@ -286,7 +289,7 @@ public final class RunningNode implements AutoCloseable {
                 introductions::mine,
                 introductions::answered,
                 System::nanoTime);
-        snapshots = new AutomaticSnapshots(
+        snapshots = new SnapshotScheduler(
                 engine,
                 state,
                 options.snapshots(self.nodeId()),
@@ -294,9 +297,9 @@ public final class RunningNode implements AutoCloseable {
                 parts.wal().wal()::deletableBytes,
                 parts.wal().wal()::bytesAfter,
                 listener);
-        SnapshotScrub scrub =
-                new SnapshotScrub(parts.disk(), parts.snapshots(), state::newestSnapshot, listener, System::nanoTime);
-        upkeep = new Upkeep(
+        SnapshotScrubber scrub = new SnapshotScrubber(
+                parts.disk(), parts.snapshots(), state::newestSnapshot, listener, System::nanoTime);
+        upkeep = new MaintenanceTasks(
                 gate,
                 epoch,
                 replay,
@@ -310,14 +313,16 @@ public final class RunningNode implements AutoCloseable {
                         () -> lookAtAccess(epoch, carried)),
                 fatal);
 
-        keyValues = new KeyValueService(
+        keyValues = new ReplicatedKvService(
                 engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, scanners, timeout);
         watched.started(engine, leadership, keyValues, timeout);
-        TimedFormats formats = new TimedFormats(deadlines::isInUse, directory, changes, leases, duties, gate);
-        PacedRounds rounds = new PacedRounds(new ReadBarrier(engine, timeout)::pass, PacedRounds.APART_NANOS);
-        ExpiringKeys expiring = new ExpiringKeys(engine, gate, leadership, rounds, writer, formats, this::shortage);
-        expiry = new Expiry(deadlines, expiring, System::nanoTime);
-        sessions = new Sessions(deadlines, expiring, expiry, parts.state(), readers);
+        TtlFeatureGate formats = new TtlFeatureGate(deadlines::isInUse, directory, changes, leases, duties, gate);
+        ThrottledReadIndex rounds =
+                new ThrottledReadIndex(new ReadBarrier(engine, timeout)::pass, ThrottledReadIndex.APART_NANOS);
+        ExpiryNodeAdapter expiring =
+                new ExpiryNodeAdapter(engine, gate, leadership, rounds, writer, formats, this::shortage);
+        expiry = new ExpiryScheduler(deadlines, expiring, System::nanoTime);
+        sessions = new RaftSessionService(deadlines, expiring, expiry, parts.state(), readers);
         membership = new MembershipService(
                 view,
                 gate,
@@ -330,7 +335,7 @@ public final class RunningNode implements AutoCloseable {
                 introductions,
                 askingBack,
                 leases);
-        NodeFigures figures = new NodeFigures(
+        StatsCollector figures = new StatsCollector(
                 self,
                 config.storage().dataDir(),
                 parts.wal().wal(),
@@ -338,7 +343,7 @@ public final class RunningNode implements AutoCloseable {
                 cache,
                 reserve,
                 state::newestSnapshot);
-        status = new NodeStatus(
+        status = new LocalNodeService(
                 self,
                 engine,
                 state::header,
@@ -347,8 +352,8 @@ public final class RunningNode implements AutoCloseable {
                 hashes,
                 this::storageProblems,
                 figures,
-                new RequestedSnapshots(engine, timeout, () -> logNeeded(view)),
-                new OutgoingBackups(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
+                new ManualSnapshots(engine, timeout, () -> logNeeded(view)),
+                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
                 draining,
                 reclaimer,
                 () -> version.writing(laterFormats()));
@@ -380,7 +385,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Empty if they are switched off. */
-    public Optional<Watches> watches() {
+    public Optional<WatchHub> watches() {
         return watches;
     }
 
@@ -396,7 +401,7 @@ public final class RunningNode implements AutoCloseable {
         return tokens;
     }
 
-    public StoredAccess access() {
+    public TokenStore access() {
         return access;
     }
 
@@ -416,7 +421,7 @@ public final class RunningNode implements AutoCloseable {
     /** Refuses new requests from now on; requests in progress continue. Returns when the watches have ended. */
     public void drain() {
         draining.forStop();
-        watches.ifPresent(Watches::awaitEnded);
+        watches.ifPresent(WatchHub::awaitEnded);
     }
 
     /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code left}. */
@@ -455,7 +460,7 @@ public final class RunningNode implements AutoCloseable {
     /** Stops everything, the log last but one and the key space last. */
     @Override
     public void close() {
-        watches.ifPresent(Watches::close);
+        watches.ifPresent(WatchHub::close);
         expiry.close();
         upkeep.close();
         stalls.close();
@@ -470,7 +475,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Until the node has caught up for the first time. */
-    private void lookAtAccess(EpochOpening epoch, CarriedTokens carried) {
+    private void lookAtAccess(EpochInitializer epoch, PreservedTokens carried) {
         if (access.isCurrent() || !epoch.isOpen()) {
             return;
         }
@@ -486,7 +491,7 @@ public final class RunningNode implements AutoCloseable {
 
     /** Of which the cluster writes a later version than the first, because somebody has used what needs it. */
     private Map<String, Integer> laterFormats() {
-        Map<String, Integer> later = new HashMap<>(deadlines.isInUse() ? OwnFormats.TIMED : Map.of());
+        Map<String, Integer> later = new HashMap<>(deadlines.isInUse() ? AgentFormats.TIMED : Map.of());
         if (access.isUsed()) {
             later.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }
@@ -507,11 +512,11 @@ public final class RunningNode implements AutoCloseable {
         return reserve.refusal().or(voterStorage::refusal);
     }
 
-    private List<Problem> storageProblems() {
-        List<Problem> problems = new ArrayList<>(stalls.problems());
+    private List<HealthProblem> storageProblems() {
+        List<HealthProblem> problems = new ArrayList<>(stalls.problems());
         deletedFiles
                 .problem()
-                .or(() -> shortage().map(refusal -> new Problem(Problem.NO_SPACE, refusal.getMessage())))
+                .or(() -> shortage().map(refusal -> new HealthProblem(HealthProblem.NO_SPACE, refusal.getMessage())))
                 .ifPresent(problems::add);
         return problems;
     }
@@ -538,9 +543,9 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Asks the members before the engine can vote: if they know a later life of this node, that is final. */
-    private boolean mayTakePart(ClusterContacts client) throws StartRefusedException {
+    private boolean mayTakePart(PeerClient client) throws StartRefusedException {
         NodeIdentity self = parts.self();
-        return new StartInquiry(self, parts.state().header(), client)
+        return new StartupFenceCheck(self, parts.state().header(), client)
                 .mayTakePart(parts.fence(), peerUrls.beforeStart(parts.membersOnDisk()), PEERS_ASKED_FOR, fence, gate);
     }
 

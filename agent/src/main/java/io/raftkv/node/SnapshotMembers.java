@@ -24,7 +24,7 @@ final class SnapshotMembers {
     }
 
     static List<SnapshotMember> of(KeySpaceReader state) {
-        Optional<Membership> membership = StoredState.membership(state);
+        Optional<Membership> membership = PersistentReplicatedState.membership(state);
         if (membership.isEmpty()) {
             return List.of();
         }

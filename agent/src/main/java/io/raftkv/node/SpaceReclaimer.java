@@ -6,8 +6,8 @@ import io.raftkv.api.node.CompactResponse;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.node.cluster.ServingGate;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.statemachine.KeySpaceFailure;
-import io.raftkv.util.Daemon;
+import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ final class SpaceReclaimer implements AutoCloseable {
     private final ServingGate gate;
     private final Consumer<Throwable> fatal;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Daemon.named("raftkv-compaction"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-compaction"));
     private CompletableFuture<CompactResponse> requested = CompletableFuture.completedFuture(null);
     private long nextRunNanos = System.nanoTime();
     private long compactedRevision = NEVER;
@@ -112,11 +112,11 @@ final class SpaceReclaimer implements AutoCloseable {
                     result.freeBytesAfter(),
                     result.durationMs());
             return result;
-        } catch (IOException | KeySpaceFailure | CompletionException e) {
+        } catch (IOException | KeySpaceException | CompletionException e) {
             if (FsyncFailedException.isBehind(e) && !thread.isShutdown()) {
                 fatal.accept(e);
             }
-            throw RequestedSnapshots.notMade(e);
+            throw ManualSnapshots.notMade(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");

@@ -1,12 +1,12 @@
 package io.raftkv.node;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class StallMonitor implements AutoCloseable {
     private final BooleanSupplier writesWaiting;
     private final Predicate<PeerAddress> reportsStall;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Daemon.named("raftkv-stall-monitor"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-stall-monitor"));
     private EngineStatus previous;
     private boolean wasStalled;
     private int checksWithoutProgress;
@@ -89,17 +89,17 @@ final class StallMonitor implements AutoCloseable {
         return new Quorum(voters.size()).isReachedBy(keepingUp);
     }
 
-    List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
+    List<HealthProblem> problems() {
+        List<HealthProblem> problems = new ArrayList<>();
         engine.diskStall()
-                .ifPresent(stall -> problems.add(new Problem(
-                        Problem.DISK_STALLED,
+                .ifPresent(stall -> problems.add(new HealthProblem(
+                        HealthProblem.DISK_STALLED,
                         "the disk of " + dataDirectory + " is stalled: " + stall.operation() + " has not returned for "
                                 + stall.age().toSeconds() + " s",
                         "check the disk (dmesg, iostat -x 1); the node recovers when the disk does")));
         if (stuck) {
-            problems.add(new Problem(
-                    Problem.NO_PROGRESS,
+            problems.add(new HealthProblem(
+                    HealthProblem.NO_PROGRESS,
                     "this node is the leader, but the waiting writes are not being committed",
                     "check the disks of all voters, and the network between them"));
         }

@@ -13,7 +13,7 @@ import io.raftkv.backup.WrittenArchive;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.rocks.DisposableState;
@@ -92,7 +92,7 @@ final class BackupCommand extends OfflineSubcommand {
     private Path archive;
 
     /** @param sizeBytes of its files before compression, at most */
-    private record Backup(
+    private record BackupSummary(
             String dataDir,
             String clusterId,
             long lastIndex,
@@ -100,8 +100,8 @@ final class BackupCommand extends OfflineSubcommand {
             boolean alone,
             long sizeBytes,
             String words) {
-        static Backup of(BackupChoice choice) {
-            return new Backup(
+        static BackupSummary of(OfflineBackupPlan choice) {
+            return new BackupSummary(
                     choice.reading().path().toString(),
                     choice.reading().clusterId().map(Object::toString).orElse(null),
                     choice.lastIndex(),
@@ -121,8 +121,8 @@ final class BackupCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-            DirectoryReading reading = stopped.reading(disk);
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
+            DataDirectoryReport reading = stopped.reading(disk);
             sayDamage(reading);
             return backUp(reading);
         } catch (FileAlreadyExistsException e) {
@@ -135,14 +135,14 @@ final class BackupCommand extends OfflineSubcommand {
         }
     }
 
-    private AgentExitCode backUp(DirectoryReading reading) throws IOException {
-        BackupChoice choice = BackupChoice.of(disk, reading, wholeLog);
-        Backup backup = Backup.of(choice);
+    private AgentExitCode backUp(DataDirectoryReport reading) throws IOException {
+        OfflineBackupPlan choice = OfflineBackupPlan.of(disk, reading, wholeLog);
+        BackupSummary backup = BackupSummary.of(choice);
         if (dryRun) {
             print("OfflineBackup", backup, backup.lines());
             return AgentExitCode.OK;
         }
-        try (BackupMaterial material = BackupMaterial.of(disk, choice, workDirectory.path())) {
+        try (OfflineBackupFiles material = OfflineBackupFiles.of(disk, choice, workDirectory.path())) {
             PreparedBackup prepared =
                     PreparedBackup.of(disk, material.source(), Clock.systemUTC().instant());
             if (archive.equals(STANDARD_OUTPUT)) {
@@ -169,7 +169,8 @@ final class BackupCommand extends OfflineSubcommand {
      * @param lastIndex of the last entry that is taken
      * @param leftOut entries after it that this node holds
      */
-    record BackupChoice(DirectoryReading reading, boolean alone, ReplayBase base, long lastIndex, long leftOut) {
+    record OfflineBackupPlan(
+            DataDirectoryReport reading, boolean alone, ReplayBase base, long lastIndex, long leftOut) {
         private record Candidate(ReplayBase base, long last) {
             static final Comparator<Candidate> BEST = Comparator.comparingLong(Candidate::last)
                     .thenComparing(candidate -> candidate.base().index())
@@ -177,9 +178,9 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         /** @param wholeLog also take entries that are not known to be committed */
-        static BackupChoice of(Disk disk, DirectoryReading reading, boolean wholeLog) throws IOException {
+        static OfflineBackupPlan of(Disk disk, DataDirectoryReport reading, boolean wholeLog) throws IOException {
             requireWholeLog(reading);
-            Reach reach = Reach.of(reading);
+            RecoverableRange reach = RecoverableRange.of(reading);
             long limit = wholeLog ? Long.MAX_VALUE : reach.knownCommitted();
             List<Candidate> candidates = reach.reachOfBases().entrySet().stream()
                     .map(each -> new Candidate(each.getKey(), Math.min(each.getValue(), limit)))
@@ -189,7 +190,7 @@ final class BackupCommand extends OfflineSubcommand {
             for (Candidate candidate : candidates) {
                 if (isWhole(disk, candidate.base())) {
                     long highest = reach.highest().orElse(0L);
-                    return new BackupChoice(
+                    return new OfflineBackupPlan(
                             reading,
                             reading.isLoneVoter(),
                             candidate.base(),
@@ -210,7 +211,7 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         /** A backup up to the damage would contain old data, and nobody who finds the archive later would know. */
-        private static void requireWholeLog(DirectoryReading reading) throws OfflineException {
+        private static void requireWholeLog(DataDirectoryReport reading) throws OfflineException {
             if (reading.identity().isPresent()
                     && reading.log().isEmpty()
                     && reading.refusal().isPresent()) {
@@ -259,7 +260,7 @@ final class BackupCommand extends OfflineSubcommand {
      * The files for a backup of a stopped node. An archive starts with a snapshot. If the node never made one, it is
      * made here, in a temporary directory that is deleted on close.
      */
-    record BackupMaterial(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
+    record OfflineBackupFiles(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
         private static final String MAKER = "raftkv-agent offline backup";
 
         /**
@@ -268,7 +269,7 @@ final class BackupCommand extends OfflineSubcommand {
          * @param workDirectory where states are rebuilt
          * @throws OfflineException if the keys do not match what the state says about itself
          */
-        static BackupMaterial of(Disk disk, BackupChoice choice, Path workDirectory) throws IOException {
+        static OfflineBackupFiles of(Disk disk, OfflineBackupPlan choice, Path workDirectory) throws IOException {
             Optional<PublishedSnapshot> snapshot = choice.base().snapshot();
             if (snapshot.isEmpty()) {
                 return built(disk, choice, workDirectory);
@@ -276,11 +277,13 @@ final class BackupCommand extends OfflineSubcommand {
             try (RebuiltState state =
                     RebuiltState.of(disk, choice.reading(), choice.base(), choice.lastIndex(), workDirectory)) {
                 state.verifiedTotals(choice.reading());
-                return new BackupMaterial(source(choice, snapshot.get().directory(), state.header()), Optional.empty());
+                return new OfflineBackupFiles(
+                        source(choice, snapshot.get().directory(), state.header()), Optional.empty());
             }
         }
 
-        private static BackupMaterial built(Disk disk, BackupChoice choice, Path workDirectory) throws IOException {
+        private static OfflineBackupFiles built(Disk disk, OfflineBackupPlan choice, Path workDirectory)
+                throws IOException {
             TemporaryDirectory directory = TemporaryDirectory.in(workDirectory, disk, "raftkv-offline-");
             try (DisposableState state =
                     DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
@@ -289,16 +292,16 @@ final class BackupCommand extends OfflineSubcommand {
                 Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
                 PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
-                return new BackupMaterial(source(choice, snapshot.directory(), header), Optional.of(directory));
+                return new OfflineBackupFiles(source(choice, snapshot.directory(), header), Optional.of(directory));
             } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
             }
         }
 
-        private static SnapshotOrigin origin(Disk disk, DirectoryReading reading, StateHeader header)
+        private static SnapshotOrigin origin(Disk disk, DataDirectoryReport reading, StateHeader header)
                 throws IOException {
-            LatestRecords records = LatestRecords.of(disk, reading);
+            ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, reading);
             List<SnapshotMember> members = OfflineNodeReport.members(reading, records).stream()
                     .map(member -> new SnapshotMember(
                             member.name(), member.address(), records.httpOf(member.address()), member.suffrage()))
@@ -309,7 +312,7 @@ final class BackupCommand extends OfflineSubcommand {
             return new SnapshotOrigin(clusterId, header.epoch(), MAKER, state -> members);
         }
 
-        private static BackupSource source(BackupChoice choice, Path snapshot, StateHeader end) {
+        private static BackupSource source(OfflineBackupPlan choice, Path snapshot, StateHeader end) {
             ArchivedState state = new ArchivedState(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(

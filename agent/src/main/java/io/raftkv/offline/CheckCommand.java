@@ -27,8 +27,8 @@ final class CheckCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-            IntegrityReport result = DirectoryCheck.of(disk, stopped.reading(disk));
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
+            IntegrityReport result = IntegrityChecker.of(disk, stopped.reading(disk));
             print("CheckResult", result, result.lines());
             return result.exitCode();
         }

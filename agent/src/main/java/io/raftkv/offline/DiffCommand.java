@@ -2,9 +2,9 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,13 +54,13 @@ final class DiffCommand extends OfflineSubcommand {
                     "both directories are " + directoryA,
                     "specify the data directories of two members");
         }
-        try (StoppedDirectory a = StoppedDirectory.toRead(disk, directoryA);
-                StoppedDirectory b = StoppedDirectory.toRead(disk, directoryB)) {
-            DirectoryReading readingA = a.reading(disk);
-            DirectoryReading readingB = b.reading(disk);
+        try (LockedDataDirectory a = LockedDataDirectory.toRead(disk, directoryA);
+                LockedDataDirectory b = LockedDataDirectory.toRead(disk, directoryB)) {
+            DataDirectoryReport readingA = a.reading(disk);
+            DataDirectoryReport readingB = b.reading(disk);
             sayDamage(readingA);
             sayDamage(readingB);
-            Comparison comparison = Comparison.of(disk, readingA, readingB, limit, workDirectory.path());
+            ReplicaComparison comparison = ReplicaComparison.of(disk, readingA, readingB, limit, workDirectory.path());
             print("Comparison", comparison, comparison.lines());
             return comparison.same() ? AgentExitCode.OK : AgentExitCode.DIFFERENT;
         }
@@ -72,25 +72,26 @@ final class DiffCommand extends OfflineSubcommand {
      *
      * @param differingKeys all of them; {@code differences} names the first
      */
-    record Comparison(
+    record ReplicaComparison(
             String clusterId,
             long index,
             long term,
             long epoch,
             boolean same,
-            DiffCommand.Comparison.Side a,
-            DiffCommand.Comparison.Side b,
+            DiffCommand.ReplicaComparison.Side a,
+            DiffCommand.ReplicaComparison.Side b,
             long differingKeys,
             List<KeyDifference> differences) {
         /** One of the two nodes, and how far its data goes beyond the compared index. */
         record Side(String dataDir, String stateHash, long keyCount, long revision, long reaches) {}
 
         /** @throws OfflineException if there is no such index, or one of the states is damaged */
-        static Comparison of(Disk disk, DirectoryReading a, DirectoryReading b, int limit, Path workDirectory)
+        static ReplicaComparison of(
+                Disk disk, DataDirectoryReport a, DataDirectoryReport b, int limit, Path workDirectory)
                 throws IOException {
             requireOneCluster(a, b);
-            Reach reachOfA = Reach.of(a);
-            Reach reachOfB = Reach.of(b);
+            RecoverableRange reachOfA = RecoverableRange.of(a);
+            RecoverableRange reachOfB = RecoverableRange.of(b);
             EpochLogPosition place = common(a, reachOfA, b, reachOfB);
             long index = place.index();
             try (RebuiltState stateOfA =
@@ -102,8 +103,9 @@ final class DiffCommand extends OfflineSubcommand {
                 stateOfB.verifiedTotals(b);
                 boolean same = stateOfA.header().hash().equals(stateOfB.header().hash())
                         && stateOfA.header().revision() == stateOfB.header().revision();
-                StateDiff diff = StateDiff.of(stateOfA.reader(), stateOfB.reader(), same ? 0 : limit, Space.values());
-                return new Comparison(
+                StateDiff diff =
+                        StateDiff.of(stateOfA.reader(), stateOfB.reader(), same ? 0 : limit, KeyNamespace.values());
+                return new ReplicaComparison(
                         a.clusterId().map(Object::toString).orElse(null),
                         index,
                         place.term(),
@@ -116,7 +118,7 @@ final class DiffCommand extends OfflineSubcommand {
             }
         }
 
-        private static Side side(DirectoryReading reading, Reach reach, RebuiltState state) {
+        private static Side side(DataDirectoryReport reading, RecoverableRange reach, RebuiltState state) {
             return new Side(
                     reading.path().toString(),
                     state.header().hash().toHex(),
@@ -125,7 +127,7 @@ final class DiffCommand extends OfflineSubcommand {
                     reach.highest().orElse(0L));
         }
 
-        private static void requireOneCluster(DirectoryReading a, DirectoryReading b) throws OfflineException {
+        private static void requireOneCluster(DataDirectoryReport a, DataDirectoryReport b) throws OfflineException {
             if (!a.clusterId().equals(b.clusterId())) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
@@ -136,7 +138,8 @@ final class DiffCommand extends OfflineSubcommand {
             }
         }
 
-        private static EpochLogPosition common(DirectoryReading a, Reach ofA, DirectoryReading b, Reach ofB)
+        private static EpochLogPosition common(
+                DataDirectoryReport a, RecoverableRange ofA, DataDirectoryReport b, RecoverableRange ofB)
                 throws OfflineException {
             long highest = Math.min(ofA.highest().orElse(-1L), ofB.highest().orElse(-1L));
             long lowest = Math.max(ofA.lowest().orElse(0L), ofB.lowest().orElse(0L));
@@ -165,7 +168,7 @@ final class DiffCommand extends OfflineSubcommand {
                             List.of(row("A", a), row("B", b)));
             lines.table(
                     List.of("SPACE", "KEY", "A", "B", "DIFFERENCE"),
-                    differences.stream().map(Comparison::row).toList());
+                    differences.stream().map(ReplicaComparison::row).toList());
             if (differingKeys > differences.size()) {
                 lines.line("… and " + (differingKeys - differences.size()) + " more (--limit)");
             }

@@ -5,9 +5,9 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
 import io.raftkv.command.Condition;
-import io.raftkv.command.Lifetime;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.offline.DumpedEntry.DumpedChange;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.wal.WalEntry;
@@ -69,7 +69,7 @@ record DumpedEntry(
     }
 
     private static List<DumpedChange> changes(Command command, boolean values) {
-        return command.accept(new Command.Cases<>() {
+        return command.accept(new Command.Visitor<>() {
             @Override
             public List<DumpedChange> write(Command.Write write) {
                 List<DumpedChange> changes = new ArrayList<>();
@@ -103,7 +103,7 @@ record DumpedEntry(
                 return expire.keys().isEmpty()
                         ? List.of(DumpedChange.numbered("tick", null))
                         : expire.keys().stream()
-                                .map(due -> DumpedChange.ofKey("expire", Space.DATA, due.key(), due.revision()))
+                                .map(due -> DumpedChange.ofKey("expire", KeyNamespace.DATA, due.key(), due.revision()))
                                 .toList();
             }
         });
@@ -149,13 +149,13 @@ record DumpedEntry(
             Long ttlMs,
             Long session) {
 
-        static DumpedChange of(Space space, Condition condition) {
+        static DumpedChange of(KeyNamespace space, Condition condition) {
             return condition instanceof Condition.RevisionIs revision
                     ? ofKey("if_revision", space, condition.key(), revision.revision())
                     : ofKey("if_exists", space, condition.key(), null);
         }
 
-        static DumpedChange of(Space space, Mutation mutation, boolean values) {
+        static DumpedChange of(KeyNamespace space, Mutation mutation, boolean values) {
             if (!(mutation instanceof Mutation.Put put)) {
                 return ofKey("delete", space, mutation.key(), null);
             }
@@ -165,13 +165,13 @@ record DumpedEntry(
                     PrintableBytes.of(put.key()),
                     put.value().length(),
                     // Cluster records may contain secrets, even if only as hashes.
-                    values && space == Space.DATA ? PrintableBytes.of(put.value()) : null,
+                    values && space == KeyNamespace.DATA ? PrintableBytes.of(put.value()) : null,
                     null,
-                    put.lifetime() instanceof Lifetime.Ttl ttl ? ttl.millis() : null,
-                    put.lifetime() instanceof Lifetime.Session bound ? bound.id() : null);
+                    put.lifetime() instanceof ExpiryPolicy.Ttl ttl ? ttl.millis() : null,
+                    put.lifetime() instanceof ExpiryPolicy.Session bound ? bound.id() : null);
         }
 
-        static DumpedChange ofKey(String what, Space space, Bytes key, Long revision) {
+        static DumpedChange ofKey(String what, KeyNamespace space, Bytes key, Long revision) {
             return new DumpedChange(
                     what, PrintableBytes.name(space), PrintableBytes.of(key), null, null, revision, null, null);
         }

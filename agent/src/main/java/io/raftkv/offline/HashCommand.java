@@ -3,9 +3,9 @@ package io.raftkv.offline;
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.ScanVisitor;
@@ -71,8 +71,8 @@ final class HashCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.REFUSED, "standard input ended before a line arrived", "run it without --when-told");
         }
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-            DirectoryReading reading = stopped.readingWithoutDigests(disk);
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
+            DataDirectoryReport reading = stopped.readingWithoutDigests(disk);
             sayDamage(reading);
             StateHashReport figures = StateHashReport.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
             print("StateHash", figures, figures.lines());
@@ -86,11 +86,11 @@ final class HashCommand extends OfflineSubcommand {
      * (bottom-k): each key has the same chance, and the choice does not depend on the order in which, or by how many
      * threads, they are read.
      */
-    static final class KeySample implements KeySpaceReader {
+    static final class SamplingReader implements KeySpaceReader {
         private final KeySpaceReader reader;
         private final int size;
         private final long seed;
-        private final PriorityQueue<Picked> picked = new PriorityQueue<>(Comparator.reverseOrder());
+        private final PriorityQueue<Candidate> picked = new PriorityQueue<>(Comparator.reverseOrder());
         /**
          * Keys with a higher rank are certainly not in the sample. Nearly all keys are, so this is checked without the
          * lock.
@@ -98,16 +98,16 @@ final class HashCommand extends OfflineSubcommand {
         private volatile long highestRank = Long.MAX_VALUE;
 
         /** @param seed of the choice: the same state and seed give the same keys */
-        KeySample(KeySpaceReader reader, int size, long seed) {
+        SamplingReader(KeySpaceReader reader, int size, long seed) {
             Check.argument(size >= 0, "a sample of %s keys", size);
             this.reader = reader;
             this.size = size;
             this.seed = mixed(seed);
         }
 
-        private record Picked(long rank, Bytes key, long revision) implements Comparable<Picked> {
+        private record Candidate(long rank, Bytes key, long revision) implements Comparable<Candidate> {
             @Override
-            public int compareTo(Picked other) {
+            public int compareTo(Candidate other) {
                 int byRank = Long.compare(rank, other.rank);
                 return byRank != 0 ? byRank : key.compareTo(other.key);
             }
@@ -119,7 +119,7 @@ final class HashCommand extends OfflineSubcommand {
         /** Of the data space, in the order of the keys; all of them when there are no more than were asked for. */
         synchronized List<SampledKey> keys() {
             return picked.stream()
-                    .sorted(Comparator.comparing(Picked::key))
+                    .sorted(Comparator.comparing(Candidate::key))
                     .map(one -> {
                         PrintableBytes shown = PrintableBytes.of(one.key());
                         return new SampledKey(shown.data(), shown.encoding(), one.revision());
@@ -130,11 +130,11 @@ final class HashCommand extends OfflineSubcommand {
         private void look(Bytes key, StoredValue value) {
             long rank = rank(key);
             if (rank <= highestRank) {
-                pick(new Picked(rank, key, value.revision()));
+                pick(new Candidate(rank, key, value.revision()));
             }
         }
 
-        private synchronized void pick(Picked one) {
+        private synchronized void pick(Candidate one) {
             picked.add(one);
             if (picked.size() > size) {
                 picked.poll();
@@ -159,8 +159,8 @@ final class HashCommand extends OfflineSubcommand {
         }
 
         @Override
-        public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-            boolean sampled = space == Space.DATA && size > 0;
+        public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+            boolean sampled = space == KeyNamespace.DATA && size > 0;
             reader.scan(space, range, reverse, (key, value) -> {
                 if (sampled) {
                     look(key, value);
@@ -175,7 +175,7 @@ final class HashCommand extends OfflineSubcommand {
         }
 
         @Override
-        public StoredValue get(Space space, Bytes key) {
+        public StoredValue get(KeyNamespace space, Bytes key) {
             return reader.get(space, key);
         }
 

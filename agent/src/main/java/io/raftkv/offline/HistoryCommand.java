@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.StateHeader;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.statemachine.ExpiryCause;
 import io.raftkv.statemachine.KeyChange;
 import io.raftkv.statemachine.KeyRange;
@@ -90,10 +90,10 @@ final class HistoryCommand extends OfflineSubcommand {
     AgentExitCode run() throws IOException {
         requireNotNegative("--values", valueBytes, 100);
         HistoryKeyFilter selection = selection();
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
-            DirectoryReading reading = stopped.readingWithoutDigests(disk);
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
+            DataDirectoryReport reading = stopped.readingWithoutDigests(disk);
             sayDamage(reading);
-            new KeyHistory(disk, reading, workDirectory.path(), selection, new Printed())
+            new KeyHistoryReplay(disk, reading, workDirectory.path(), selection, new PrintingListener())
                     .tell(
                             new ReplayPeriod(Optional.ofNullable(since), Optional.ofNullable(until)),
                             Optional.ofNullable(earlierState),
@@ -125,7 +125,7 @@ final class HistoryCommand extends OfflineSubcommand {
     }
 
     /** One line for each thing that is told. */
-    private final class Printed implements KeyHistoryListener {
+    private final class PrintingListener implements KeyHistoryListener {
         @Override
         public void begins(StateHeader state, boolean continues, boolean complete) {
             printLine(
@@ -136,7 +136,7 @@ final class HistoryCommand extends OfflineSubcommand {
 
         @Override
         public void changed(KeyChange change) {
-            show(ShownChange.of(
+            show(PrintedChange.of(
                     change.position().index(),
                     change.stampMillis(),
                     change.revision(),
@@ -150,10 +150,10 @@ final class HistoryCommand extends OfflineSubcommand {
         @Override
         public void differs(Bytes key, StoredValue before, StoredValue after) {
             Long revision = after == null ? null : after.revision();
-            show(ShownChange.of(null, null, revision, key, before, after, null, valueBytes));
+            show(PrintedChange.of(null, null, revision, key, before, after, null, valueBytes));
         }
 
-        private void show(ShownChange change) {
+        private void show(PrintedChange change) {
             printLine("KeyChange", change, new TextOutputBuilder().line(change.text()));
         }
 
@@ -203,7 +203,7 @@ final class HistoryCommand extends OfflineSubcommand {
      * @param value its first bytes, if asked for
      * @param cause {@code expired} or {@code session} for a key that no client deleted
      */
-    private record ShownChange(
+    private record PrintedChange(
             String change,
             Long index,
             Long stampMillis,
@@ -213,7 +213,7 @@ final class HistoryCommand extends OfflineSubcommand {
             Integer sizeBytes,
             PrintableBytes value,
             String cause) {
-        static ShownChange of(
+        static PrintedChange of(
                 Long index,
                 Long stampMillis,
                 Long revision,
@@ -222,7 +222,7 @@ final class HistoryCommand extends OfflineSubcommand {
                 StoredValue after,
                 ExpiryCause cause,
                 int valueBytes) {
-            return new ShownChange(
+            return new PrintedChange(
                     after == null ? "deleted" : "put",
                     index,
                     stampMillis,

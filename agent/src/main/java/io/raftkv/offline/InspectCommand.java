@@ -21,7 +21,7 @@ final class InspectCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
             OfflineNodeReport report = OfflineNodeReport.of(disk, stopped.reading(disk));
             print("NodeReport", report, report.lines());
             return AgentExitCode.OK;

@@ -3,7 +3,7 @@ package io.raftkv.offline;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 
 /**
  * One thing that {@code offline check} found.
@@ -15,7 +15,7 @@ record IntegrityFinding(
         IntegritySeverity severity,
         String file,
         Long offset,
-        @JsonIgnore Problem what) {
+        @JsonIgnore HealthProblem what) {
 
     @JsonProperty("code")
     String code() {

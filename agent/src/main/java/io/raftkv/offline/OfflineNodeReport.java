@@ -2,14 +2,14 @@ package io.raftkv.offline;
 
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.bootstrap.FenceRecord;
-import io.raftkv.node.bootstrap.Identity;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVote;
-import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
 import io.raftkv.wal.WalVerdict;
@@ -81,26 +81,26 @@ record OfflineNodeReport(
             boolean chosen,
             String problem) {}
 
-    static OfflineNodeReport of(Disk disk, DirectoryReading reading) throws IOException {
-        LatestRecords records = LatestRecords.of(disk, reading);
-        Optional<Identity> identity = reading.identity();
+    static OfflineNodeReport of(Disk disk, DataDirectoryReport reading) throws IOException {
+        ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, reading);
+        Optional<StoredIdentity> identity = reading.identity();
         Path identityFile = reading.path().resolve("raft/identity");
         return new OfflineNodeReport(
                 reading.path().toString(),
                 identity.isPresent() ? "whole" : reading.raftText(),
-                identity.map(Identity::nodeId).orElse(null),
-                identity.map(Identity::address).orElse(null),
-                identity.map(Identity::raftEnabled).orElse(null),
+                identity.map(StoredIdentity::nodeId).orElse(null),
+                identity.map(StoredIdentity::address).orElse(null),
+                identity.map(StoredIdentity::raftEnabled).orElse(null),
                 reading.clusterId().map(Object::toString).orElse(null),
-                identity.map(Identity::epoch).orElse(null),
-                identity.map(Identity::isFounder).orElse(null),
-                identity.map(Identity::fence).map(OfflineNodeReport::text).orElse(null),
-                identity.map(Identity::fence)
+                identity.map(StoredIdentity::epoch).orElse(null),
+                identity.map(StoredIdentity::isFounder).orElse(null),
+                identity.map(StoredIdentity::fence).map(OfflineNodeReport::text).orElse(null),
+                identity.map(StoredIdentity::fence)
                         .filter(fence -> fence.kind() == FenceReason.SUPERSEDED)
                         .map(FenceRecord::epoch)
                         .orElse(null),
-                identity.map(Identity::instanceId).orElse(null),
-                identity.map(Identity::bootCounter).orElse(null),
+                identity.map(StoredIdentity::instanceId).orElse(null),
+                identity.map(StoredIdentity::bootCounter).orElse(null),
                 identity.isPresent()
                         ? TextOutputBuilder.time(
                                 Files.getLastModifiedTime(identityFile).toMillis())
@@ -126,7 +126,7 @@ record OfflineNodeReport(
     }
 
     /** The members in force, named by the records. */
-    static List<InspectedMember> members(DirectoryReading reading, LatestRecords records) {
+    static List<InspectedMember> members(DataDirectoryReport reading, ReplayedMemberRecords records) {
         List<InspectedMember> members = new ArrayList<>();
         reading.members().ifPresent(inForce -> {
             String self = reading.identity().orElseThrow().address();
@@ -139,7 +139,8 @@ record OfflineNodeReport(
         return members;
     }
 
-    private static InspectedMember member(PeerAddress peer, String suffrage, String self, LatestRecords records) {
+    private static InspectedMember member(
+            PeerAddress peer, String suffrage, String self, ReplayedMemberRecords records) {
         String address = peer.toString();
         return new InspectedMember(records.nameOf(address), address, suffrage, address.equals(self));
     }
@@ -170,7 +171,7 @@ record OfflineNodeReport(
         return new State(header.applied().index(), header.revision(), header.keyCount());
     }
 
-    private static Snapshot snapshot(DirectoryReading reading, FoundSnapshot found) {
+    private static Snapshot snapshot(DataDirectoryReport reading, SnapshotCandidate found) {
         boolean chosen = reading.isChosen(found);
         String name = found.directory().getFileName().toString();
         return found.snapshot()

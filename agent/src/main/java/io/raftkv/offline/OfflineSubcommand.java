@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.wal.WalReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -85,7 +85,7 @@ abstract class OfflineSubcommand implements Callable<Integer> {
     }
 
     /** Warns if the state can only be rebuilt up to a fault in the log. */
-    void sayDamage(DirectoryReading reading) {
+    void sayDamage(DataDirectoryReport reading) {
         reading.log()
                 .map(WalReport::verdict)
                 .filter(verdict -> !verdict.usable())

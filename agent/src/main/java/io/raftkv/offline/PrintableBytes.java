@@ -1,7 +1,7 @@
 package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +20,8 @@ record PrintableBytes(String data, String encoding) {
                 : new PrintableBytes(Base64.getEncoder().encodeToString(bytes.unsafeArray()), "base64");
     }
 
-    static String name(Space space) {
-        return space == Space.DATA ? "data" : "system";
+    static String name(KeyNamespace space) {
+        return space == KeyNamespace.DATA ? "data" : "system";
     }
 
     /** On one line, and harmless to a terminal. */

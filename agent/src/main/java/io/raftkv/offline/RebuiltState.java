@@ -5,14 +5,14 @@ import io.raftkv.api.OfflineException;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.TemporaryDirectory;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.rocks.CheckpointFiles;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.rocks.RocksOptions;
-import io.raftkv.rocks.StateSource;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.statemachine.KeyChange;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.StateTotals;
@@ -44,7 +44,7 @@ final class RebuiltState implements AutoCloseable {
      * @param workDirectory where to build it
      * @throws OfflineException if the snapshot is damaged, or there is no room for a copy
      */
-    static RebuiltState of(Disk disk, DirectoryReading reading, ReplayBase base, long index, Path workDirectory)
+    static RebuiltState of(Disk disk, DataDirectoryReport reading, ReplayBase base, long index, Path workDirectory)
             throws IOException {
         if (!Files.isDirectory(workDirectory)) {
             throw new OfflineException(
@@ -59,7 +59,7 @@ final class RebuiltState implements AutoCloseable {
         try {
             state.build(reading, base, index);
             return state;
-        } catch (KeySpaceFailure e) {
+        } catch (KeySpaceException e) {
             state.close();
             throw damaged(reading, e.getMessage());
         } catch (IOException | RuntimeException e) {
@@ -82,7 +82,7 @@ final class RebuiltState implements AutoCloseable {
      * @param upTo last entry to apply
      * @param listener hears every change on the way
      */
-    void replay(DirectoryReading reading, long upTo, Consumer<KeyChange> listener) throws IOException {
+    void replay(DataDirectoryReport reading, long upTo, Consumer<KeyChange> listener) throws IOException {
         WalReplayer.run(disk, reading.path(), upTo, new KvStateMachine(keySpace, listener));
     }
 
@@ -96,14 +96,14 @@ final class RebuiltState implements AutoCloseable {
      *
      * @throws OfflineException if the keys are not what the state says of itself
      */
-    StateTotals verifiedTotals(DirectoryReading reading) throws OfflineException {
+    StateTotals verifiedTotals(DataDirectoryReport reading) throws OfflineException {
         return verifiedTotals(reading, keySpace);
     }
 
     /**
      * @param through this state's {@link #reader}, or a wrapper around it that also observes; used by several threads
      */
-    StateTotals verifiedTotals(DirectoryReading reading, KeySpaceReader through) throws OfflineException {
+    StateTotals verifiedTotals(DataDirectoryReport reading, KeySpaceReader through) throws OfflineException {
         try {
             StateTotals totals = StateTotals.of(through);
             if (totals.matches(header())) {
@@ -114,20 +114,20 @@ final class RebuiltState implements AutoCloseable {
                     "the state at index " + header().applied().index() + " should have " + header().keyCount()
                             + " keys with hash " + header().hash().toHex() + ", but has " + totals.keyCount()
                             + " with hash " + totals.hash().toHex());
-        } catch (KeySpaceFailure e) {
+        } catch (KeySpaceException e) {
             throw damaged(reading, e.getMessage());
         }
     }
 
     /** With the way to all that is damaged there. */
-    static OfflineException damaged(DirectoryReading reading, String reason) {
+    static OfflineException damaged(DataDirectoryReport reading, String reason) {
         return new OfflineException(
                 AgentExitCode.DAMAGED,
                 reason,
                 "raftkv-agent offline check " + reading.path() + " to list the corruption");
     }
 
-    private void build(DirectoryReading reading, ReplayBase base, long index) throws IOException {
+    private void build(DataDirectoryReport reading, ReplayBase base, long index) throws IOException {
         Optional<PublishedSnapshot> snapshot = base.snapshot();
         if (snapshot.isPresent()) {
             for (SnapshotFileEntry file : snapshot.get().manifest().files()) {
@@ -146,7 +146,7 @@ final class RebuiltState implements AutoCloseable {
 
     private void transfer(Path from, String name) throws IOException {
         try {
-            StateSource.transfer(disk, from, directory.path(), name);
+            CheckpointFiles.transfer(disk, from, directory.path(), name);
         } catch (FileSystemException notLinkable) {
             // Another file system, or a file of another user that the kernel does not let us link.
             Files.copy(from.resolve(name), directory.path().resolve(name));

@@ -2,11 +2,11 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.ForcedRecovery;
-import io.raftkv.node.bootstrap.Identity;
-import io.raftkv.node.bootstrap.RecoveryReversal;
+import io.raftkv.node.bootstrap.RecoveryRollback;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,10 +53,10 @@ final class RecoverCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (StoppedDirectory stopped =
-                dryRun ? StoppedDirectory.toRead(disk, directory) : StoppedDirectory.toChange(disk, directory)) {
+        try (LockedDataDirectory stopped =
+                dryRun ? LockedDataDirectory.toRead(disk, directory) : LockedDataDirectory.toChange(disk, directory)) {
             return takeBack
-                    ? takeBack(RecoveryReversal.of(disk, stopped.path()))
+                    ? takeBack(RecoveryRollback.of(disk, stopped.path()))
                     : recover(ForcedRecovery.of(disk, stopped.path(), Instant.now()));
         } catch (StartRefusedException e) {
             throw new OfflineException(AgentExitCode.REFUSED, e.reason(), e.remedy());
@@ -64,7 +64,7 @@ final class RecoverCommand extends OfflineSubcommand {
     }
 
     private AgentExitCode recover(ForcedRecovery recovery) throws IOException {
-        LatestRecords records = LatestRecords.of(disk, recovery.reading());
+        ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, recovery.reading());
         RecoveryReport plan = RecoveryReport.of(recovery, records, null);
         if (dryRun || recovery.newEpoch().isEmpty()) {
             print("Recovery", plan, plan.lines());
@@ -78,8 +78,8 @@ final class RecoverCommand extends OfflineSubcommand {
         return AgentExitCode.OK;
     }
 
-    private AgentExitCode takeBack(RecoveryReversal reversal) throws IOException {
-        ReversalReport report = ReversalReport.of(reversal, dryRun);
+    private AgentExitCode takeBack(RecoveryRollback reversal) throws IOException {
+        RollbackReport report = RollbackReport.of(reversal, dryRun);
         if (!dryRun && !reversal.isDone()) {
             reversal.carryOut();
         }
@@ -128,10 +128,10 @@ final class RecoverCommand extends OfflineSubcommand {
             List<InspectedMember> abandoned,
             String kept) {
         /** @param kept where the files of before are; {@code null} until it was carried out */
-        static RecoveryReport of(ForcedRecovery recovery, LatestRecords records, Path kept) {
-            DirectoryReading reading = recovery.reading();
-            Identity identity = reading.identity().orElseThrow();
-            long committed = Reach.of(reading).knownCommitted();
+        static RecoveryReport of(ForcedRecovery recovery, ReplayedMemberRecords records, Path kept) {
+            DataDirectoryReport reading = recovery.reading();
+            StoredIdentity identity = reading.identity().orElseThrow();
+            long committed = RecoverableRange.of(reading).knownCommitted();
             long last = recovery.last().index();
             return new RecoveryReport(
                     recovery.newEpoch().isEmpty() ? "nothing to do" : kept == null ? "planned" : "done",
@@ -191,11 +191,11 @@ final class RecoverCommand extends OfflineSubcommand {
      * @param action {@code planned}, {@code done} or {@code nothing to do}
      * @param epoch that the member belongs to afterwards
      */
-    record ReversalReport(String action, String nodeId, String clusterId, long epoch) {
-        static ReversalReport of(RecoveryReversal reversal, boolean dryRun) {
-            Identity before = reversal.before();
+    record RollbackReport(String action, String nodeId, String clusterId, long epoch) {
+        static RollbackReport of(RecoveryRollback reversal, boolean dryRun) {
+            StoredIdentity before = reversal.before();
             String action = reversal.isDone() ? "nothing to do" : dryRun ? "planned" : "done";
-            return new ReversalReport(
+            return new RollbackReport(
                     action, before.nodeId(), before.clusterId().toString(), before.epoch());
         }
 

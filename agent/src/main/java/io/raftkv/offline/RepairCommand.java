@@ -4,9 +4,9 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
-import io.raftkv.node.bootstrap.DirectoryReading;
-import io.raftkv.snapshot.FoundSnapshot;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotFileEntry;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotVerification;
@@ -61,17 +61,17 @@ final class RepairCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
             return repair(stopped.reading(disk));
         }
     }
 
-    private AgentExitCode repair(DirectoryReading reading) throws IOException {
-        Salvage salvage = Salvage.of(disk, reading);
-        List<IntegrityFinding> notSaved = DirectoryCheck.of(disk, reading).findings().stream()
+    private AgentExitCode repair(DataDirectoryReport reading) throws IOException {
+        SalvagePlan salvage = SalvagePlan.of(disk, reading);
+        List<IntegrityFinding> notSaved = IntegrityChecker.of(disk, reading).findings().stream()
                 .filter(finding -> finding.severity() != IntegritySeverity.NOTE)
                 .toList();
-        SalvageCopy copy = new SalvageCopy(disk, target, sizeBytes(disk, reading.path(), salvage));
+        SalvageWriter copy = new SalvageWriter(disk, target, sizeBytes(disk, reading.path(), salvage));
         if (dryRun) {
             RepairReport plan = RepairReport.of(reading.path(), salvage, notSaved, null, null);
             print("Repair", plan, plan.lines());
@@ -80,7 +80,7 @@ final class RepairCommand extends OfflineSubcommand {
         copy.write(salvage);
         // The proof: the copy can be rebuilt into a state, counted key by key.
         StateHashReport figures =
-                StateHashReport.at(disk, DirectoryReading.of(disk, target), null, workDirectory.path(), 0, 0);
+                StateHashReport.at(disk, DataDirectoryReport.of(disk, target), null, workDirectory.path(), 0, 0);
         RepairReport done = RepairReport.of(reading.path(), salvage, notSaved, target.toString(), figures);
         print("Repair", done, done.lines());
         say("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
@@ -90,7 +90,7 @@ final class RepairCommand extends OfflineSubcommand {
     }
 
     /** At most the size of snapshot and log now. */
-    private static long sizeBytes(Disk disk, Path directory, Salvage salvage) throws IOException {
+    private static long sizeBytes(Disk disk, Path directory, SalvagePlan salvage) throws IOException {
         long bytes = salvage.snapshot()
                 .map(snapshot -> snapshot.manifest().sizeBytes())
                 .orElse(0L);
@@ -130,7 +130,11 @@ final class RepairCommand extends OfflineSubcommand {
 
         /** @param figures of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
         static RepairReport of(
-                Path dataDir, Salvage salvage, List<IntegrityFinding> notSaved, String copy, StateHashReport figures) {
+                Path dataDir,
+                SalvagePlan salvage,
+                List<IntegrityFinding> notSaved,
+                String copy,
+                StateHashReport figures) {
             return new RepairReport(
                     dataDir.toString(),
                     copy,
@@ -174,20 +178,20 @@ final class RepairCommand extends OfflineSubcommand {
      *
      * @param snapshot empty where the log is whole from its first entry on
      */
-    record Salvage(UUID clusterId, Optional<PublishedSnapshot> snapshot, WalSalvage log) {
+    record SalvagePlan(UUID clusterId, Optional<PublishedSnapshot> snapshot, WalSalvage log) {
         /** By epoch, then as Raft compares logs. If two reach the same entry, the one with less to replay. */
-        private static final Comparator<Salvage> FURTHEST = Comparator.comparing(Salvage::epoch)
+        private static final Comparator<SalvagePlan> FURTHEST = Comparator.comparing(SalvagePlan::epoch)
                 .thenComparing(salvage -> salvage.log.lastTerm())
                 .thenComparing(salvage -> salvage.log.lastIndex())
-                .thenComparing(Salvage::afterIndex);
+                .thenComparing(SalvagePlan::afterIndex);
 
         /** @throws OfflineException if nothing can be saved here */
-        static Salvage of(Disk disk, DirectoryReading reading) throws IOException {
-            List<Salvage> candidates = new ArrayList<>();
-            for (FoundSnapshot found : reading.snapshots()) {
+        static SalvagePlan of(Disk disk, DataDirectoryReport reading) throws IOException {
+            List<SalvagePlan> candidates = new ArrayList<>();
+            for (SnapshotCandidate found : reading.snapshots()) {
                 if (found.isUsable() && SnapshotVerification.FULL.isPassedBy(disk, found.directory())) {
                     SnapshotManifest manifest = found.snapshot().get().manifest();
-                    candidates.add(new Salvage(
+                    candidates.add(new SalvagePlan(
                             manifest.clusterId(),
                             found.snapshot(),
                             WalSalvage.after(
@@ -198,7 +202,7 @@ final class RepairCommand extends OfflineSubcommand {
                 UUID clusterId = reading.clusterId().get();
                 WalSalvage fromTheBeginning = WalSalvage.after(disk, reading.path(), clusterId, 0, 0);
                 if (fromTheBeginning.lastIndex() > 0) {
-                    candidates.add(new Salvage(clusterId, Optional.empty(), fromTheBeginning));
+                    candidates.add(new SalvagePlan(clusterId, Optional.empty(), fromTheBeginning));
                 }
             }
             return candidates.stream()
@@ -223,22 +227,22 @@ final class RepairCommand extends OfflineSubcommand {
      * Writes what can be saved into a new directory, which gets its name only when it is complete and forced to disk.
      * The damaged directory is only read, and shares no files with the copy.
      */
-    static final class SalvageCopy {
+    static final class SalvageWriter {
         private static final long SEGMENT_BYTES = 64L << 20;
         private static final int BUFFER_BYTES = 1 << 20;
 
         private final Disk disk;
-        private final NewDirectory target;
+        private final StagedDirectory target;
 
         /** @throws OfflineException if there is something under that name, or too little space for it */
-        SalvageCopy(Disk disk, Path given, long neededBytes) throws IOException {
+        SalvageWriter(Disk disk, Path given, long neededBytes) throws IOException {
             this.disk = disk;
             Path path = given.toAbsolutePath().normalize();
             if (disk.exists(path)) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED, path + " already exists", "choose a directory that does not exist yet");
             }
-            target = NewDirectory.of(disk, path);
+            target = StagedDirectory.of(disk, path);
             long usable = disk.usableBytes(path.getParent());
             if (usable < neededBytes) {
                 throw new OfflineException(
@@ -250,11 +254,11 @@ final class RepairCommand extends OfflineSubcommand {
         }
 
         /** Durable under its name when this returns. */
-        void write(Salvage salvage) throws IOException {
+        void write(SalvagePlan salvage) throws IOException {
             target.fill(part -> write(salvage, part));
         }
 
-        private void write(Salvage salvage, Path part) throws IOException {
+        private void write(SalvagePlan salvage, Path part) throws IOException {
             salvage.log().copyTo(part, SEGMENT_BYTES);
             if (salvage.snapshot().isPresent()) {
                 copy(salvage.snapshot().get(), part);

@@ -2,7 +2,7 @@ package io.raftkv.offline;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.disk.Disk;
 import io.raftkv.rocks.RocksKeySpace;
 import io.raftkv.snapshot.PublishedSnapshot;
@@ -10,7 +10,7 @@ import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,22 +44,22 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         requireNotNegative("--keys", keys, 20);
-        Found before = found(disk, a);
-        Found after = found(disk, b);
+        LocatedSnapshot before = found(disk, a);
+        LocatedSnapshot after = found(disk, b);
         try {
             SnapshotComparison comparison = SnapshotComparison.of(
                     before.directory(), before.manifest(), after.directory(), after.manifest(), keys);
             print("SnapshotComparison", comparison, comparison.lines());
             return AgentExitCode.OK;
-        } catch (KeySpaceFailure e) {
+        } catch (KeySpaceException e) {
             throw new OfflineException(
                     AgentExitCode.DAMAGED, e.getMessage(), "raftkvctl snapshot inspect to see the corruption");
         }
     }
 
-    private record Found(Path directory, SnapshotManifest manifest) {}
+    private record LocatedSnapshot(Path directory, SnapshotManifest manifest) {}
 
-    private static Found found(Disk disk, Path given) throws IOException {
+    private static LocatedSnapshot found(Disk disk, Path given) throws IOException {
         Path path = given.toAbsolutePath().normalize();
         if (disk.exists(path.resolve("snapshots"))) {
             PublishedSnapshot newest = new SnapshotStore(disk, path)
@@ -68,7 +68,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                             AgentExitCode.NOT_FOUND,
                             path + " has no usable snapshot",
                             "raftkvctl snapshot list --data-dir " + path));
-            return new Found(newest.directory(), newest.manifest());
+            return new LocatedSnapshot(newest.directory(), newest.manifest());
         }
         if (!disk.exists(path.resolve(SnapshotManifest.FILE_NAME))) {
             throw new OfflineException(
@@ -77,7 +77,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                     "raftkvctl snapshot list to see the available snapshots");
         }
         try {
-            return new Found(path, SnapshotVerification.QUICK.verify(disk, path));
+            return new LocatedSnapshot(path, SnapshotVerification.QUICK.verify(disk, path));
         } catch (SnapshotInvalidException e) {
             throw new OfflineException(AgentExitCode.DAMAGED, e.getMessage(), "choose another snapshot");
         }
@@ -131,7 +131,7 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
             List<String> membersB = members(manifestB);
             try (KeySpaceView a = RocksKeySpace.openReadOnly(directoryA);
                     KeySpaceView b = RocksKeySpace.openReadOnly(directoryB)) {
-                StateDiff diff = StateDiff.of(a, b, keys, Space.DATA);
+                StateDiff diff = StateDiff.of(a, b, keys, KeyNamespace.DATA);
                 return new SnapshotComparison(
                         Side.of(directoryA, manifestA),
                         Side.of(directoryB, manifestB),

@@ -1,7 +1,7 @@
 package io.raftkv.offline;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
@@ -26,9 +26,9 @@ final class StateDiff {
         this.limit = limit;
     }
 
-    static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit, Space... spaces) {
+    static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit, KeyNamespace... spaces) {
         StateDiff diff = new StateDiff(limit);
-        for (Space space : spaces) {
+        for (KeyNamespace space : spaces) {
             walk(a, b, space, KeyRange.ALL, (key, inA, inB) -> diff.note(space, key, inA, inB));
         }
         return diff;
@@ -54,21 +54,21 @@ final class StateDiff {
     }
 
     /** Visits the keys of a range that differ, in order. */
-    static void walk(KeySpaceReader inA, KeySpaceReader inB, Space space, KeyRange range, Visitor visitor) {
-        Walk a = new Walk(inA, space, range);
-        Walk b = new Walk(inB, space, range);
+    static void walk(KeySpaceReader inA, KeySpaceReader inB, KeyNamespace space, KeyRange range, Visitor visitor) {
+        PagedCursor a = new PagedCursor(inA, space, range);
+        PagedCursor b = new PagedCursor(inB, space, range);
         while (a.peek() != null || b.peek() != null) {
             int order = a.peek() == null
                     ? 1
                     : b.peek() == null ? -1 : a.peek().key().compareTo(b.peek().key());
             if (order < 0) {
-                Walk.Entry only = a.next();
+                PagedCursor.Entry only = a.next();
                 visitor.differs(only.key(), only.value(), null);
             } else if (order > 0) {
-                Walk.Entry only = b.next();
+                PagedCursor.Entry only = b.next();
                 visitor.differs(only.key(), null, only.value());
             } else {
-                Walk.Entry one = a.next();
+                PagedCursor.Entry one = a.next();
                 StoredValue other = b.next().value();
                 if (!one.value().equals(other)) {
                     visitor.differs(one.key(), one.value(), other);
@@ -77,7 +77,7 @@ final class StateDiff {
         }
     }
 
-    private void note(Space space, Bytes key, StoredValue a, StoredValue b) {
+    private void note(KeyNamespace space, Bytes key, StoredValue a, StoredValue b) {
         count++;
         String kind = kind(a, b);
         long bytes = (long) key.length() + (b == null ? a : b).value().length();
@@ -106,16 +106,16 @@ final class StateDiff {
     }
 
     /** The keys of a range in order, a page at a time. */
-    private static final class Walk {
+    private static final class PagedCursor {
         private final KeySpaceReader reader;
-        private final Space space;
+        private final KeyNamespace space;
         private final Deque<Entry> page = new ArrayDeque<>();
         private KeyRange left;
         private boolean atEnd;
 
         record Entry(Bytes key, StoredValue value) {}
 
-        Walk(KeySpaceReader reader, Space space, KeyRange range) {
+        PagedCursor(KeySpaceReader reader, KeyNamespace space, KeyRange range) {
             this.reader = reader;
             this.space = space;
             this.left = range;

@@ -4,8 +4,8 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.bootstrap.DirectoryReading;
-import io.raftkv.offline.HashCommand.KeySample;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.offline.HashCommand.SamplingReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,16 +31,16 @@ record StateHashReport(
         long stampMillis,
         long committed,
         long replayedFrom,
-        List<KeySample.SampledKey> sample) {
+        List<SamplingReader.SampledKey> sample) {
     /**
      * @param sampleSize how many keys to name as well
      * @param seed of their choice
      * @throws OfflineException if the state at {@code index} cannot be rebuilt, or is damaged
      */
     static StateHashReport at(
-            Disk disk, DirectoryReading reading, Long index, Path workDirectory, int sampleSize, long seed)
+            Disk disk, DataDirectoryReport reading, Long index, Path workDirectory, int sampleSize, long seed)
             throws IOException {
-        Reach reach = Reach.of(reading);
+        RecoverableRange reach = RecoverableRange.of(reading);
         long wanted = index != null ? index : highest(reading, reach);
         ReplayBase base = reach.baseOf(wanted)
                 .orElseThrow(() -> new OfflineException(
@@ -48,7 +48,7 @@ record StateHashReport(
                         "the state at index " + wanted + " cannot be rebuilt from " + reading.path(),
                         "--at-index with one of: " + reach.text()));
         try (RebuiltState state = RebuiltState.of(disk, reading, base, wanted, workDirectory)) {
-            KeySample sample = new KeySample(state.reader(), sampleSize, seed);
+            SamplingReader sample = new SamplingReader(state.reader(), sampleSize, seed);
             state.verifiedTotals(reading, sample);
             StateHeader header = state.header();
             return new StateHashReport(
@@ -68,7 +68,7 @@ record StateHashReport(
         }
     }
 
-    private static long highest(DirectoryReading reading, Reach reach) throws OfflineException {
+    private static long highest(DataDirectoryReport reading, RecoverableRange reach) throws OfflineException {
         return reach.highest()
                 .orElseThrow(() -> RebuiltState.damaged(
                         reading,

@@ -51,7 +51,7 @@ final class UnpackCommand extends OfflineSubcommand {
     private static final String RANDOM = "random";
 
     @ArgGroup
-    private End end;
+    private TargetOptions end;
 
     @Option(
             names = "--new-cluster-id",
@@ -80,7 +80,7 @@ final class UnpackCommand extends OfflineSubcommand {
     private List<Path> paths;
 
     /** Where to end; the last entry when nothing is said. */
-    static final class End {
+    static final class TargetOptions {
         @Option(names = "--to-index", paramLabel = "N", description = "Restore the state as of entry N.")
         private Long index;
 
@@ -105,7 +105,7 @@ final class UnpackCommand extends OfflineSubcommand {
         }
         List<Path> archives = paths.subList(0, paths.size() - 1);
         Optional<UUID> clusterId = clusterId();
-        NewDirectory target = NewDirectory.of(disk, paths.get(paths.size() - 1));
+        StagedDirectory target = StagedDirectory.of(disk, paths.get(paths.size() - 1));
         try {
             Optional<BackupKey> key = keyFile == null ? Optional.empty() : Optional.of(BackupKey.read(keyFile));
             RestoreTarget wanted = end == null ? RestoreTarget.LATEST : end.target();

@@ -4,7 +4,7 @@ import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalReport;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class WalDumpCommand extends OfflineSubcommand {
     private Path directory;
 
     /** The end of the dump. */
-    private record Verdict(String verdict, boolean usable, long firstIndex, long lastIndex) {}
+    private record DumpSummary(String verdict, boolean usable, long firstIndex, long lastIndex) {}
 
     @Override
     AgentExitCode run() throws IOException {
@@ -47,18 +47,18 @@ final class WalDumpCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.USAGE, "--to " + to + " is before --from " + from, "--from " + to + " --to " + from);
         }
-        try (StoppedDirectory stopped = StoppedDirectory.toRead(disk, directory)) {
+        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
             return dump(stopped.path());
         }
     }
 
     private AgentExitCode dump(Path path) throws IOException {
-        WalScan scan = new WalScan(disk, path);
+        WalScanner scan = new WalScanner(disk, path);
         WalReport report = (to == null ? scan : scan.upTo(to)).run(this::show);
         WalVerdict verdict = report.verdict();
         printLine(
                 "WalVerdict",
-                new Verdict(verdict.describe(), verdict.usable(), report.firstIndex(), report.lastIndex()),
+                new DumpSummary(verdict.describe(), verdict.usable(), report.firstIndex(), report.lastIndex()),
                 new TextOutputBuilder()
                         .line(
                                 report.isEmpty()

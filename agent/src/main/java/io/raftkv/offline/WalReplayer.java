@@ -12,7 +12,7 @@ import io.raftkv.wal.WalCorruptException;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import io.raftkv.wal.WalEntryVisitor;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class WalReplayer implements WalEntryVisitor {
     static StateHeader run(Disk disk, Path directory, long upTo, KvStateMachine machine) throws IOException {
         WalReplayer replay = new WalReplayer(machine);
         if (replay.last.index() < upTo) {
-            new WalScan(disk, directory).from(replay.last.index()).upTo(upTo).run(replay);
+            new WalScanner(disk, directory).from(replay.last.index()).upTo(upTo).run(replay);
             replay.applyRun();
         }
         StateHeader header = machine.skip(replay.last);

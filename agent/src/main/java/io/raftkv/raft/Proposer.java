@@ -5,7 +5,7 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class Proposer implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private long queuedBytes;
     private int inFlight;
     private int lastSize;
@@ -73,7 +73,7 @@ public final class Proposer implements AutoCloseable {
             Supplier<ClockReading> serviceClock,
             ProposerListener listener) {
         this(engine, options, clockMillis, serviceClock, System::nanoTime, listener, () -> {});
-        Daemon.start("raft-proposer", this::run);
+        DaemonThreads.start("raft-proposer", this::run);
     }
 
     private Proposer(
@@ -114,7 +114,7 @@ public final class Proposer implements AutoCloseable {
         return new Proposer(engine, options, clockMillis, serviceClock, clockNanos, ProposerListener.NONE, submitted);
     }
 
-    private record Waiting(
+    private record PendingCommand(
             Command command,
             long bytes,
             long sinceNanos,
@@ -122,7 +122,7 @@ public final class Proposer implements AutoCloseable {
             ProposalTimingListener timing) {}
 
     /** When a batch was taken, when the one before it was, and when its entry was handed over. */
-    private record Batch(List<Waiting> commands, long beforeNanos, long takenNanos) {}
+    private record Batch(List<PendingCommand> commands, long beforeNanos, long takenNanos) {}
 
     /**
      * Proposes one command. Its future fails as that of {@link RaftEngine#propose} does, and with
@@ -135,7 +135,8 @@ public final class Proposer implements AutoCloseable {
     /** As above. @param timing hears where the time went, if the command succeeds */
     public CompletableFuture<CommandResult> submit(Command command, ProposalTimingListener timing) {
         CompletableFuture<CommandResult> future = new CompletableFuture<>();
-        Waiting waiting = new Waiting(command, CommandCodec.sizeBytes(command), clockNanos.getAsLong(), future, timing);
+        PendingCommand waiting =
+                new PendingCommand(command, CommandCodec.sizeBytes(command), clockNanos.getAsLong(), future, timing);
         lock.lock();
         try {
             dropExpired();
@@ -190,7 +191,7 @@ public final class Proposer implements AutoCloseable {
     /** Refuses the commands that still wait. The engine finishes those that were proposed. */
     @Override
     public void close() {
-        List<Waiting> refused;
+        List<PendingCommand> refused;
         lock.lock();
         try {
             closed = true;
@@ -278,8 +279,8 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private List<Waiting> take() {
-        List<Waiting> batch = new ArrayList<>(Math.min(batchSize, queue.size()));
+    private List<PendingCommand> take() {
+        List<PendingCommand> batch = new ArrayList<>(Math.min(batchSize, queue.size()));
         long bytes = 0;
         while (!queue.isEmpty() && batch.size() < batchSize) {
             long next = queue.peek().bytes();
@@ -294,10 +295,10 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void propose(Batch taken, long stampMillis) {
-        List<Waiting> batch = taken.commands();
+        List<PendingCommand> batch = taken.commands();
         List<Command> commands = new ArrayList<>(batch.size());
         long bytes = 0;
-        for (Waiting waiting : batch) {
+        for (PendingCommand waiting : batch) {
             commands.add(waiting.command());
             bytes += waiting.bytes();
         }
@@ -315,7 +316,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void finish(Batch taken, long proposedNanos, ProposalResult applied, Throwable failure) {
-        List<Waiting> batch = taken.commands();
+        List<PendingCommand> batch = taken.commands();
         lock.lock();
         try {
             inFlight--;
@@ -336,7 +337,7 @@ public final class Proposer implements AutoCloseable {
             return;
         }
         for (int i = 0; i < batch.size(); i++) {
-            Waiting waiting = batch.get(i);
+            PendingCommand waiting = batch.get(i);
             // A caller that gave up on it may already be reading its times.
             if (!waiting.future().isDone()) {
                 tell(waiting, taken, applied);
@@ -345,7 +346,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private void tell(Waiting waiting, Batch taken, ProposalResult applied) {
+    private void tell(PendingCommand waiting, Batch taken, ProposalResult applied) {
         long gatheringSince = Math.max(waiting.sinceNanos(), taken.beforeNanos());
         waiting.timing()
                 .took(
@@ -356,7 +357,7 @@ public final class Proposer implements AutoCloseable {
                         clockNanos.getAsLong() - applied.applyBegunNanos());
     }
 
-    private static void fail(List<Waiting> batch, Throwable cause) {
+    private static void fail(List<PendingCommand> batch, Throwable cause) {
         batch.forEach(waiting -> waiting.future().completeExceptionally(cause));
     }
 }

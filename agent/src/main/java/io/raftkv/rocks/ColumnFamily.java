@@ -1,6 +1,6 @@
 package io.raftkv.rocks;
 
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import java.nio.charset.StandardCharsets;
 
 /** The column families of a state, in the order in which the database opens them. */
@@ -22,7 +22,7 @@ enum ColumnFamily {
         return familyName.clone();
     }
 
-    static ColumnFamily of(Space space) {
-        return space == Space.DATA ? DATA : SYSTEM;
+    static ColumnFamily of(KeyNamespace space) {
+        return space == KeyNamespace.DATA ? DATA : SYSTEM;
     }
 }

@@ -1,12 +1,12 @@
 package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.KeyRange;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.ScanVisitor;
 import io.raftkv.statemachine.StoredValue;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * there. Its files are deleted when the last reader has left, so nobody ever sees a closed database. Nothing in here is
  * forced to disk. {@link #commit} and {@link #replace} belong to the apply thread.
  */
-public final class DisposableState implements StoredKeySpace {
+public final class DisposableState implements CheckpointableKeySpace {
     private static final Logger log = LoggerFactory.getLogger(DisposableState.class);
 
     /** For the manifest of RocksDB and for ours, and for the log, which grows meanwhile. */
@@ -40,7 +40,7 @@ public final class DisposableState implements StoredKeySpace {
     private final Path directory;
     private final RocksOptions options;
     private int generations;
-    private volatile Generation current;
+    private volatile StateGeneration current;
     private volatile boolean closed;
 
     private DisposableState(Disk disk, Path directory, RocksOptions options) {
@@ -52,18 +52,18 @@ public final class DisposableState implements StoredKeySpace {
     /**
      * Deletes the content of {@code directory} and starts with an empty state.
      *
-     * @throws KeySpaceFailure if RocksDB cannot open it
+     * @throws KeySpaceException if RocksDB cannot open it
      */
     public static DisposableState empty(Disk disk, Path directory, RocksOptions options) throws IOException {
-        return of(disk, directory, options, new StateSource(directory, List.of()));
+        return of(disk, directory, options, new CheckpointFiles(directory, List.of()));
     }
 
     /**
      * Deletes the content of {@code directory} and starts with a snapshot, whose files are never changed.
      *
-     * @throws KeySpaceFailure if the snapshot holds no whole key space
+     * @throws KeySpaceException if the snapshot holds no whole key space
      */
-    public static DisposableState of(Disk disk, Path directory, RocksOptions options, StateSource snapshot)
+    public static DisposableState of(Disk disk, Path directory, RocksOptions options, CheckpointFiles snapshot)
             throws IOException {
         disk.deleteTree(directory);
         disk.createDirectories(directory);
@@ -73,9 +73,9 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public void replace(StateSource snapshot) throws IOException {
-        Generation next = generation(snapshot);
-        Generation previous = current;
+    public void replace(CheckpointFiles snapshot) throws IOException {
+        StateGeneration next = generation(snapshot);
+        StateGeneration previous = current;
         current = next;
         previous.release();
         log.info(
@@ -91,7 +91,7 @@ public final class DisposableState implements StoredKeySpace {
 
     @Override
     public void checkpoint(Path target) throws IOException {
-        Generation generation = retained();
+        StateGeneration generation = retained();
         try {
             requireRoom(generation.keySpace().unflushedBytes());
             generation.keySpace().checkpoint(target);
@@ -101,7 +101,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public StoredValue get(Space space, Bytes key) {
+    public StoredValue get(KeyNamespace space, Bytes key) {
         return read(keySpace -> keySpace.get(space, key));
     }
 
@@ -116,7 +116,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         read(keySpace -> {
             keySpace.scan(space, range, reverse, visitor);
             return null;
@@ -124,7 +124,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     @Override
-    public void commit(Changes changes, StateHeader header) {
+    public void commit(ChangeSet changes, StateHeader header) {
         read(keySpace -> {
             keySpace.commit(changes, header);
             return null;
@@ -133,7 +133,7 @@ public final class DisposableState implements StoredKeySpace {
 
     @Override
     public KeySpaceView view() {
-        Generation generation = retained();
+        StateGeneration generation = retained();
         try {
             return generation.keySpace().view(generation::release);
         } catch (RuntimeException e) {
@@ -209,7 +209,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     private <T> T maintain(Maintenance<T> maintenance) throws IOException {
-        Generation generation = retained();
+        StateGeneration generation = retained();
         try {
             return maintenance.run(generation.keySpace());
         } catch (RocksDBException e) {
@@ -220,7 +220,7 @@ public final class DisposableState implements StoredKeySpace {
     }
 
     private <T> T read(Function<RocksKeySpace, T> reading) {
-        Generation generation = retained();
+        StateGeneration generation = retained();
         try {
             return reading.apply(generation.keySpace());
         } finally {
@@ -233,7 +233,7 @@ public final class DisposableState implements StoredKeySpace {
         long needed = unflushedBytes + FLUSH_MARGIN_BYTES;
         long free = disk.usableBytes(directory);
         if (free < needed) {
-            throw new KeySpaceFailure(
+            throw new KeySpaceException(
                     "the data disk has " + free + " bytes free, but a snapshot may need " + needed
                             + ". Free disk space, then try again",
                     null,
@@ -241,8 +241,8 @@ public final class DisposableState implements StoredKeySpace {
         }
     }
 
-    private Generation retained() {
-        Generation seen = current;
+    private StateGeneration retained() {
+        StateGeneration seen = current;
         while (!seen.retain()) {
             // It was replaced or closed between reading the field and counting ourselves in.
             Check.state(!closed, "the state is closed");
@@ -251,12 +251,12 @@ public final class DisposableState implements StoredKeySpace {
         return seen;
     }
 
-    private Generation generation(StateSource snapshot) throws IOException {
+    private StateGeneration generation(CheckpointFiles snapshot) throws IOException {
         generations++;
         Path target = directory.resolve("generation-" + generations);
         disk.createDirectories(target);
         snapshot.transfer(disk, target);
-        return new Generation(RocksKeySpace.open(target, options), () -> discard(target));
+        return new StateGeneration(RocksKeySpace.open(target, options), () -> discard(target));
     }
 
     private void discard(Path generation) {

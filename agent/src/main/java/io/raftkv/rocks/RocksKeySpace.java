@@ -1,12 +1,12 @@
 package io.raftkv.rocks;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpace;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.ScanVisitor;
 import io.raftkv.statemachine.StoredValue;
@@ -27,45 +27,45 @@ public final class RocksKeySpace implements KeySpace {
     private static final RocksOptions FOR_LOOKING =
             RocksOptions.ofBudget(16 << 20).withoutCachedScans();
 
-    private final Database database;
-    private final Reads reads;
+    private final RocksDatabase database;
+    private final RocksReadView reads;
     private final TableCompaction compaction;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private volatile StateHeader header;
 
-    private RocksKeySpace(Database database) {
+    private RocksKeySpace(RocksDatabase database) {
         this.database = database;
         this.compaction = new TableCompaction(database);
-        this.reads = new Reads(database, null, () -> {});
+        this.reads = new RocksReadView(database, null, () -> {});
         this.header = reads.header();
     }
 
     /**
      * Opens the key space in a directory, which RocksDB owns from now on; creates it when the directory is empty.
      *
-     * @throws KeySpaceFailure if the files are damaged or another process uses them
+     * @throws KeySpaceException if the files are damaged or another process uses them
      */
     public static RocksKeySpace open(Path directory, RocksOptions options) {
-        return new RocksKeySpace(Database.open(directory, options, false));
+        return new RocksKeySpace(RocksDatabase.open(directory, options, false));
     }
 
     /**
      * Opens a checkpoint to look at it; writes nothing into its directory.
      *
-     * @throws KeySpaceFailure if there is no whole key space in it
+     * @throws KeySpaceException if there is no whole key space in it
      */
     public static KeySpaceView openReadOnly(Path directory) {
-        Database database = Database.open(directory, FOR_LOOKING, true);
+        RocksDatabase database = RocksDatabase.open(directory, FOR_LOOKING, true);
         try {
-            return new Reads(database, null, database::close);
-        } catch (KeySpaceFailure e) {
+            return new RocksReadView(database, null, database::close);
+        } catch (KeySpaceException e) {
             database.close();
             throw e;
         }
     }
 
     @Override
-    public StoredValue get(Space space, Bytes key) {
+    public StoredValue get(KeyNamespace space, Bytes key) {
         return reads.get(space, key);
     }
 
@@ -80,7 +80,7 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         reads.scan(space, range, reverse, visitor);
     }
 
@@ -90,17 +90,17 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     @Override
-    public void commit(Changes changes, StateHeader next) {
+    public void commit(ChangeSet changes, StateHeader next) {
         try (WriteBatch batch = new WriteBatch()) {
             fill(batch, changes, next);
             database.rocks().write(writeOptions, batch);
         } catch (RocksDBException e) {
-            throw new KeySpaceFailure("commit failed: " + e.getMessage(), e);
+            throw new KeySpaceException("commit failed: " + e.getMessage(), e);
         }
         header = next;
     }
 
-    private void fill(WriteBatch batch, Changes changes, StateHeader next) throws RocksDBException {
+    private void fill(WriteBatch batch, ChangeSet changes, StateHeader next) throws RocksDBException {
         for (var change : changes.entries()) {
             var family = database.handle(ColumnFamily.of(change.getKey().space()));
             byte[] key = change.getKey().key().unsafeArray();
@@ -126,7 +126,7 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     KeySpaceView view(Runnable afterClose) {
-        return new Reads(database, database.rocks().getSnapshot(), afterClose);
+        return new RocksReadView(database, database.rocks().getSnapshot(), afterClose);
     }
 
     TableCompaction compaction() {
@@ -138,7 +138,7 @@ public final class RocksKeySpace implements KeySpace {
         try {
             return database.rocks().getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
         } catch (RocksDBException e) {
-            throw new KeySpaceFailure("cannot measure the recent writes: " + e.getMessage(), e);
+            throw new KeySpaceException("cannot measure the recent writes: " + e.getMessage(), e);
         }
     }
 
@@ -153,7 +153,7 @@ public final class RocksKeySpace implements KeySpace {
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
             boolean outOfSpace = e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
-            throw new KeySpaceFailure("checkpoint into " + target + " failed: " + e.getMessage(), e, outOfSpace);
+            throw new KeySpaceException("checkpoint into " + target + " failed: " + e.getMessage(), e, outOfSpace);
         }
     }
 

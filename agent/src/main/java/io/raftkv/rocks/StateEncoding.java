@@ -3,7 +3,7 @@ package io.raftkv.rocks;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -42,14 +42,14 @@ final class StateEncoding {
 
     /**
      * @param bytes {@code null} for a state that nothing was committed to yet
-     * @throws KeySpaceFailure if another version wrote it
+     * @throws KeySpaceException if another version wrote it
      */
     static StateHeader decodeHeader(byte[] bytes) {
         if (bytes == null) {
             return StateHeader.EMPTY;
         }
         if (bytes.length != HEADER_BYTES || bytes[0] != VERSION) {
-            throw new KeySpaceFailure("the state's header is not of version " + VERSION, null);
+            throw new KeySpaceException("the state's header is not of version " + VERSION, null);
         }
         ByteBuffer source = ByteBuffer.wrap(bytes, 1, HEADER_BYTES - 1);
         return new StateHeader(

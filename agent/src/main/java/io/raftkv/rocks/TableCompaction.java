@@ -1,6 +1,6 @@
 package io.raftkv.rocks;
 
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,10 +18,10 @@ import org.rocksdb.RocksDBException;
 final class TableCompaction {
     private static final long SPACE_CHECK_MILLIS = 20;
 
-    private final Database database;
+    private final RocksDatabase database;
     private boolean automatic = true;
 
-    TableCompaction(Database database) {
+    TableCompaction(RocksDatabase database) {
         this.database = database;
     }
 
@@ -76,7 +76,7 @@ final class TableCompaction {
                         }
                         options.setCanceled(true);
                     },
-                    task -> Daemon.start("raftkv-compaction-watch", task));
+                    task -> DaemonThreads.start("raftkv-compaction-watch", task));
             try {
                 database.rocks().compactRange(data(), null, null, options);
                 return true;

@@ -10,4 +10,5 @@ import java.util.List;
  * @param results per entry its results, one per command; empty for an entry that was skipped
  * @param changes the net effect of all of them
  */
-public record ApplyResult(List<List<CommandResult>> results, Changes changes, ChangeTrail trail, StateHeader header) {}
+public record ApplyResult(
+        List<List<CommandResult>> results, ChangeSet changes, AppliedChanges trail, StateHeader header) {}

@@ -1,7 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,7 +14,7 @@ public final class ClockRecord {
     private ClockRecord() {}
 
     public static boolean isIn(KeySpaceReader state) {
-        return state.get(Space.SYSTEM, KEY) != null;
+        return state.get(KeyNamespace.SYSTEM, KEY) != null;
     }
 
     /** @param stored {@code null} before there is a record */

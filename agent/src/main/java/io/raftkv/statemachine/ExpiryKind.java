@@ -23,8 +23,8 @@ public enum ExpiryKind {
     }
 
     /** The end that an entry of this index stands for. */
-    public KeyEnd endOf(Bytes entry) {
-        return new KeyEnd(this, ByteBuffer.wrap(entry.unsafeArray()).getLong(prefix.length()));
+    public KeyExpiry endOf(Bytes entry) {
+        return new KeyExpiry(this, ByteBuffer.wrap(entry.unsafeArray()).getLong(prefix.length()));
     }
 
     /** The key that an entry of this index stands for. */
@@ -42,6 +42,6 @@ public enum ExpiryKind {
                 return kind;
             }
         }
-        throw new KeySpaceFailure("a stored value has an unknown expiry type " + code, null);
+        throw new KeySpaceException("a stored value has an unknown expiry type " + code, null);
     }
 }

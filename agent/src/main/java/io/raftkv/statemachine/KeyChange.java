@@ -1,8 +1,8 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
-import io.raftkv.command.Space;
 
 /**
  * What one mutation did to one key.
@@ -18,7 +18,7 @@ public record KeyChange(
         LogPosition position,
         long stampMillis,
         long revision,
-        Space space,
+        KeyNamespace space,
         Bytes key,
         StoredValue before,
         StoredValue after,

@@ -1,7 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import java.util.List;
 
@@ -9,18 +9,18 @@ import java.util.List;
 public interface KeySpaceReader {
     /**
      * @return the value, or {@code null} when the key is absent
-     * @throws KeySpaceFailure if the storage under it failed
+     * @throws KeySpaceException if the storage under it failed
      */
-    StoredValue get(Space space, Bytes key);
+    StoredValue get(KeyNamespace space, Bytes key);
 
     /** The header of the state that this reader sees. */
     StateHeader header();
 
-    /** A local value as {@link Changes#putLocal} set it last, {@code null} when it never was. */
+    /** A local value as {@link ChangeSet#putLocal} set it last, {@code null} when it never was. */
     Bytes local(String name);
 
     /** Visits keys of a range in order (descending when {@code reverse}) until the visitor says stop. */
-    void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor);
+    void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor);
 
     /**
      * Ranges of about the same size that cover all keys, for several threads to read side by side.

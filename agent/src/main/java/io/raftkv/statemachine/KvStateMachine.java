@@ -19,7 +19,8 @@ public final class KvStateMachine {
     private final KeySpace keySpace;
     private final Consumer<KeyChange> listener;
     private final StateHasher hasher = new StateHasher();
-    private final RecentValues recent = new RecentValues(Runtime.getRuntime().maxMemory());
+    private final ValueMetadataCache recent =
+            new ValueMetadataCache(Runtime.getRuntime().maxMemory());
     /** The state that {@link #recent} knows; {@code null} while it changes. */
     private StateHash known;
 
@@ -34,12 +35,12 @@ public final class KvStateMachine {
     }
 
     /** The effect of one entry: a result per command, and the net changes that were committed. */
-    public record Applied(List<CommandResult> results, Changes changes, StateHeader header) {}
+    public record AppliedEntry(List<CommandResult> results, ChangeSet changes, StateHeader header) {}
 
     /** Applies one entry and commits its effect. An entry at or below the applied index is skipped, without results. */
-    public Applied apply(LogPosition position, CommandGroup group) {
+    public AppliedEntry apply(LogPosition position, CommandGroup group) {
         ApplyResult run = apply(List.of(new CommittedEntry(position, group)));
-        return new Applied(run.results().get(0), run.changes(), run.header());
+        return new AppliedEntry(run.results().get(0), run.changes(), run.header());
     }
 
     /**
@@ -52,7 +53,7 @@ public final class KvStateMachine {
             recent.clear(); // a snapshot took the place of the state
         }
         known = null;
-        Transition transition = new Transition(keySpace, before, recent, hasher, listener);
+        ApplyBatch transition = new ApplyBatch(keySpace, before, recent, hasher, listener);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
             results.add(isApplied(entry.position(), transition.position()) ? List.of() : transition.apply(entry));
@@ -72,17 +73,17 @@ public final class KvStateMachine {
             return header;
         }
         StateHeader moved = header.withApplied(position);
-        keySpace.commit(new Changes(), moved);
+        keySpace.commit(new ChangeSet(), moved);
         return moved;
     }
 
     /**
-     * Sets a local value in a commit of its own, see {@link Changes#putLocal}.
+     * Sets a local value in a commit of its own, see {@link ChangeSet#putLocal}.
      *
      * @param name of lower-case letters, digits, dots and dashes
      */
     public void putLocal(String name, Bytes value) {
-        Changes changes = new Changes();
+        ChangeSet changes = new ChangeSet();
         changes.putLocal(name, value);
         keySpace.commit(changes, keySpace.header());
     }

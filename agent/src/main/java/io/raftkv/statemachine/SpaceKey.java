@@ -1,11 +1,11 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import java.util.Comparator;
 
 /** A key in its space. */
-public record SpaceKey(Space space, Bytes key) implements Comparable<SpaceKey> {
+public record SpaceKey(KeyNamespace space, Bytes key) implements Comparable<SpaceKey> {
     private static final Comparator<SpaceKey> ORDER =
             Comparator.comparing(SpaceKey::space).thenComparing(SpaceKey::key);
 

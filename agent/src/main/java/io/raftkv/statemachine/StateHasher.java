@@ -1,7 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
 import io.raftkv.util.Sha256;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ final class StateHasher {
     private final MessageDigest digest = Sha256.start();
     private ByteBuffer input = ByteBuffer.allocate(INPUT_BYTES);
 
-    public StateHash of(Space space, Bytes key, StoredValue value) {
+    public StateHash of(KeyNamespace space, Bytes key, StoredValue value) {
         int before = 1 + Integer.BYTES + key.length() + value.headBytes();
         if (before > input.capacity()) {
             input = ByteBuffer.allocate(before);

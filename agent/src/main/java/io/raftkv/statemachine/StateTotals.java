@@ -1,7 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 
@@ -33,8 +33,8 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
 
     /** Of a part of the keys, in both spaces; those of parts that cover everything add up to the whole. */
     public static StateTotals of(KeySpaceReader reader, KeyRange range) {
-        Count count = new Count();
-        for (Space space : Space.values()) {
+        Accumulator count = new Accumulator();
+        for (KeyNamespace space : KeyNamespace.values()) {
             reader.scan(space, range, false, (key, value) -> count.add(space, key, value));
         }
         return new StateTotals(count.keys, count.bytes, count.hash);
@@ -49,15 +49,15 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
         return keyCount == header.keyCount() && dataBytes == header.dataBytes() && hash.equals(header.hash());
     }
 
-    private static final class Count {
+    private static final class Accumulator {
         private final StateHasher hasher = new StateHasher();
         private long keys;
         private long bytes;
         private StateHash hash = StateHash.EMPTY;
 
-        boolean add(Space space, Bytes key, StoredValue value) {
+        boolean add(KeyNamespace space, Bytes key, StoredValue value) {
             hash = hash.plus(hasher.of(space, key, value));
-            if (space == Space.DATA) {
+            if (space == KeyNamespace.DATA) {
                 keys++;
                 bytes += key.length() + value.value().length();
             }

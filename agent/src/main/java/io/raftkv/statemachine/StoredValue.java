@@ -9,7 +9,7 @@ import java.util.Arrays;
  *
  * @param end {@code null} for a key that stays until it is deleted
  */
-public record StoredValue(long revision, Bytes value, KeyEnd end) {
+public record StoredValue(long revision, Bytes value, KeyExpiry end) {
     /** The top bit of the revision says that an end follows. So other values are stored and hashed as in version 1. */
     private static final long HAS_END = Long.MIN_VALUE;
 
@@ -26,18 +26,18 @@ public record StoredValue(long revision, Bytes value, KeyEnd end) {
                 .array();
     }
 
-    /** @throws KeySpaceFailure if the bytes are too short for what comes before the value */
+    /** @throws KeySpaceException if the bytes are too short for what comes before the value */
     public static StoredValue decode(byte[] bytes) {
         boolean hasEnd = bytes.length > 0 && bytes[0] < 0;
         int headBytes = Long.BYTES + (hasEnd ? END_BYTES : 0);
         if (bytes.length < headBytes) {
-            throw new KeySpaceFailure("a stored value of " + bytes.length + " bytes has no revision", null);
+            throw new KeySpaceException("a stored value of " + bytes.length + " bytes has no revision", null);
         }
         ByteBuffer head = ByteBuffer.wrap(bytes);
         return new StoredValue(
                 head.getLong() & ~HAS_END,
                 Bytes.wrap(Arrays.copyOfRange(bytes, headBytes, bytes.length)),
-                hasEnd ? new KeyEnd(ExpiryKind.ofCode(head.get()), head.getLong()) : null);
+                hasEnd ? new KeyExpiry(ExpiryKind.ofCode(head.get()), head.getLong()) : null);
     }
 
     /** Of what comes before the value. */

@@ -9,4 +9,4 @@ import io.raftkv.command.StateHash;
  * @param hash its share of the {@link StateHash}
  * @param end {@code null} for a key that stays; no others are kept here
  */
-record ValueMetadata(long revision, long bytes, StateHash hash, KeyEnd end) {}
+record ValueMetadata(long revision, long bytes, StateHash hash, KeyExpiry end) {}

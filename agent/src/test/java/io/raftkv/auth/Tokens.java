@@ -21,10 +21,10 @@ public final class Tokens {
 
     /** Takes the good tokens of this class, and these from members. */
     public static Authenticator authenticator(String... clusterTokens) {
-        return authenticator(StoredAccess.NONE, clusterTokens);
+        return authenticator(TokenStore.NONE, clusterTokens);
     }
 
-    public static Authenticator authenticator(StoredAccess stored, String... clusterTokens) {
+    public static Authenticator authenticator(TokenStore stored, String... clusterTokens) {
         return Authenticator.on(
                 new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
     }

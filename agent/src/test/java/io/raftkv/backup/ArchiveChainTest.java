@@ -9,7 +9,7 @@ import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalReport;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ class ArchiveChainTest {
     @Test
     void shouldBeOfAnotherClusterWhenToldSo() throws IOException {
         BackupFixture.extract(RestorePoint.endOf(first), restored, Optional.of(OTHER));
-        WalReport log = new WalScan(new LocalDisk(), restored).run();
+        WalReport log = new WalScanner(new LocalDisk(), restored).run();
         assertThat(log.verdict()).isEqualTo(new WalVerdict.Whole());
         assertThat(log.lastIndex()).isEqualTo(40);
         assertThat(log.segments()).extracting(SegmentInfo::clusterId).containsOnly(OTHER);

@@ -13,7 +13,7 @@ import io.raftkv.wal.WalListener;
 import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
 import io.raftkv.wal.WalReport;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import io.raftkv.wal.WalVerdict;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -116,7 +116,7 @@ class BackupTest {
         Path top = unpacked.resolve("raftkv-20250109-123045");
         assertThat(BackupFixture.tree(top.resolve("snapshots")))
                 .isEqualTo(BackupFixture.tree(node.dataDirectory().resolve("snapshots")));
-        WalReport log = new WalScan(new LocalDisk(), top).run();
+        WalReport log = new WalScanner(new LocalDisk(), top).run();
         assertThat(log.verdict()).isEqualTo(new WalVerdict.Whole());
         assertThat(log.lastIndex()).isEqualTo(50);
     }

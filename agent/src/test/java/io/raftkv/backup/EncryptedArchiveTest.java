@@ -44,7 +44,7 @@ final class EncryptedArchiveTest {
 
     private static byte[] encrypt(byte[] plain, BackupKey with) throws IOException {
         ByteArrayOutputStream target = new ByteArrayOutputStream();
-        EncryptingOutput output = new EncryptingOutput(target, with);
+        EncryptingOutputStream output = new EncryptingOutputStream(target, with);
         output.write(plain);
         output.finish();
         return target.toByteArray();
@@ -57,7 +57,7 @@ final class EncryptedArchiveTest {
             throw new BackupInvalidException(name, "no encrypted archive");
         }
         EncryptionHeader header = EncryptionHeader.decode(name, start);
-        return DecryptingInput.open(name, new ByteArrayInputStream(stored), header, Optional.of(key))
+        return DecryptingInputStream.open(name, new ByteArrayInputStream(stored), header, Optional.of(key))
                 .readAllBytes();
     }
 
@@ -176,7 +176,8 @@ final class EncryptedArchiveTest {
         stored[stored.length - 1] ^= 1;
         EncryptionHeader header =
                 EncryptionHeader.decode(directory, Arrays.copyOf(stored, EncryptionHeader.SIZE_BYTES));
-        try (var input = DecryptingInput.open(directory, new ByteArrayInputStream(stored), header, Optional.of(key))) {
+        try (var input =
+                DecryptingInputStream.open(directory, new ByteArrayInputStream(stored), header, Optional.of(key))) {
             assertThat(input.readNBytes(FRAME)).isEqualTo(Arrays.copyOf(random(6, FRAME + 10), FRAME));
             assertThatThrownBy(input::read).hasMessageContaining("frame 1");
             assertThatThrownBy(input::available).as("it stays failed").hasMessageContaining("frame 1");
@@ -245,7 +246,7 @@ final class EncryptedArchiveTest {
 
         ByteArrayOutputStream again = new ByteArrayOutputStream();
         byte[] salt = HexFormat.of().parseHex("f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff");
-        EncryptingOutput output = new EncryptingOutput(again, key, salt);
+        EncryptingOutputStream output = new EncryptingOutputStream(again, key, salt);
         output.write(plain);
         output.finish();
         assertThat(again.toByteArray()).isEqualTo(golden);

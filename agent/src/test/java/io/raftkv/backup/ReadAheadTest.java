@@ -3,7 +3,7 @@ package io.raftkv.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.backup.ArchiveReader.ReadAhead;
+import io.raftkv.backup.ArchiveReader.ReadAheadInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ class ReadAheadTest {
 
     @Test
     void shouldGiveAllBytesInOrder() throws IOException {
-        try (InputStream input = new ReadAhead(new ByteArrayInputStream(content))) {
+        try (InputStream input = new ReadAheadInputStream(new ByteArrayInputStream(content))) {
             assertThat(input.read()).isEqualTo(content[0] & 0xff);
             byte[] rest = input.readAllBytes();
             assertThat(rest).hasSize(BYTES - 1).endsWith(content[BYTES - 2], content[BYTES - 1]);
@@ -43,7 +43,7 @@ class ReadAheadTest {
             }
         };
         InputStream source = new SequenceInputStream(new ByteArrayInputStream(content), failing);
-        try (InputStream input = new ReadAhead(source)) {
+        try (InputStream input = new ReadAheadInputStream(source)) {
             assertThat(input.readNBytes(BYTES)).isEqualTo(content);
             for (int again = 0; again < 2; again++) {
                 assertThatThrownBy(input::read).isInstanceOf(ZipException.class).hasMessage("damaged");
@@ -68,7 +68,7 @@ class ReadAheadTest {
                 closed.countDown();
             }
         };
-        try (InputStream input = new ReadAhead(endless)) {
+        try (InputStream input = new ReadAheadInputStream(endless)) {
             assertThat(input.read()).isEqualTo(1);
         }
         closed.await();

@@ -50,7 +50,7 @@ public class WalAppendBenchmark {
 
     @Setup
     public void open() throws IOException {
-        Disk disk = forced ? new LocalDisk() : ForcelessDisk.create();
+        Disk disk = forced ? new LocalDisk() : NoFsyncDisk.create();
         directory = Files.createTempDirectory("wal-append");
         WalOptions options = new WalOptions(SEGMENT_BYTES, UUID.randomUUID(), 1);
         wal = WalRecovery.open(disk, directory, options, WalListener.NONE).wal();

@@ -3,8 +3,8 @@ package io.raftkv.bench;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -31,7 +31,7 @@ final class Workload {
     /** A put of the next key, in an order that jumps about as clients do and reaches every key. */
     Command put() {
         int number = (int) (next++ * 7919L % KEYS);
-        return new Command.Write(Space.DATA, List.of(), List.of(new Mutation.Put(key(number), value(number))));
+        return new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key(number), value(number))));
     }
 
     CommandGroup group(int commands) {

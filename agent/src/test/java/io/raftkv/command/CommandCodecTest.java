@@ -19,7 +19,7 @@ class CommandCodecTest {
             1_700_000_000_000L,
             List.of(
                     new Command.Write(
-                            Space.DATA,
+                            KeyNamespace.DATA,
                             List.of(
                                     new Condition.RevisionIs(Bytes.utf8("a"), (1L << 32) + 12),
                                     new Condition.Exists(Bytes.wrap(new byte[] {(byte) 0xff, 0}))),
@@ -27,7 +27,7 @@ class CommandCodecTest {
                                     new Mutation.Put(Bytes.utf8("a"), Bytes.wrap(new byte[] {0, 1, 2})),
                                     new Mutation.Delete(Bytes.utf8("b")))),
                     new Command.Write(
-                            Space.SYSTEM, List.of(), List.of(new Mutation.Put(Bytes.utf8("node"), Bytes.EMPTY))),
+                            KeyNamespace.SYSTEM, List.of(), List.of(new Mutation.Put(Bytes.utf8("node"), Bytes.EMPTY))),
                     new Command.OpenEpoch(7)));
 
     @Test
@@ -47,11 +47,12 @@ class CommandCodecTest {
                 new ClockReading(3, 60_000),
                 List.of(
                         new Command.Write(
-                                Space.DATA,
+                                KeyNamespace.DATA,
                                 List.of(),
                                 List.of(
-                                        new Mutation.Put(Bytes.utf8("a"), Bytes.utf8("1"), new Lifetime.Ttl(30_000)),
-                                        new Mutation.Put(Bytes.utf8("b"), Bytes.EMPTY, new Lifetime.Session(58)))),
+                                        new Mutation.Put(
+                                                Bytes.utf8("a"), Bytes.utf8("1"), new ExpiryPolicy.Ttl(30_000)),
+                                        new Mutation.Put(Bytes.utf8("b"), Bytes.EMPTY, new ExpiryPolicy.Session(58)))),
                         new Command.OpenSession(10_000, Bytes.utf8("web"), Bytes.utf8("op")),
                         new Command.EndSession(58, 3),
                         new Command.Expire(List.of(new Condition.RevisionIs(Bytes.utf8("a"), 12))),

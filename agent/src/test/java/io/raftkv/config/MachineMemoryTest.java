@@ -2,7 +2,7 @@ package io.raftkv.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.config.Host.MachineMemory;
+import io.raftkv.config.HostInfo.MachineMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A machine that a test describes. */
-final class TestHost implements Host {
+final class TestHost implements HostInfo {
     String name = "host4";
     String loopback = "";
     String unresolved;

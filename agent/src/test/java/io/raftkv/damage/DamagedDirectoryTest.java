@@ -2,8 +2,8 @@ package io.raftkv.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkv.damage.DamageTrial.Ending;
 import io.raftkv.damage.StoppedNode.Shape;
-import io.raftkv.damage.Trial.Ending;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,14 +24,14 @@ class DamagedDirectoryTest {
     private static final String OLDER = "snapshots/snapshot-61";
     private static final String NEWER = "snapshots/snapshot-121";
 
-    private static Room room;
+    private static TmpfsDirectory room;
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);
     /** Of the same shape, in another cluster. */
     private static StoppedNode foreign;
 
     @BeforeAll
     static void stopNodes() throws Exception {
-        room = new Room();
+        room = new TmpfsDirectory();
         for (Shape shape : List.of(Shape.WHOLE_LOG, Shape.COMPACTED_LOG)) {
             NODES.put(shape, new StoppedNode(shape, room.path().resolve(shape.name())));
         }
@@ -295,7 +295,8 @@ class DamagedDirectoryTest {
         for (Map.Entry<Shape, StoppedNode> node : NODES.entrySet()) {
             Ending expected = node.getKey() == Shape.WHOLE_LOG ? damaged.withWholeLog() : damaged.compacted();
             String what = damaged.what() + ", " + node.getKey();
-            assertThat(new Trial(node.getValue(), room.path()).of(Damage.of(what, damaged.spoiling(), damaged.names())))
+            assertThat(new DamageTrial(node.getValue(), room.path())
+                            .of(Damage.of(what, damaged.spoiling(), damaged.names())))
                     .as(what)
                     .isEqualTo(expected);
         }

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
  * tail, or it refuses, names the file, and changes nothing. {@code offline check} agrees.
  */
 class DamagedFilesTest {
-    private static Room room;
+    private static TmpfsDirectory room;
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);
 
     @BeforeAll
     static void stopNodes() throws Exception {
-        room = new Room();
+        room = new TmpfsDirectory();
         for (Shape shape : Shape.values()) {
             NODES.put(shape, new StoppedNode(shape, room.path().resolve(shape.name())));
         }
@@ -39,8 +39,8 @@ class DamagedFilesTest {
 
     @Test
     void shouldKeepItsDataOrRefuseWhenBytesAreNotWhatWasWritten() {
-        Map<Shape, Trial> trials = new EnumMap<>(Shape.class);
-        NODES.forEach((shape, node) -> trials.put(shape, new Trial(node, room.path())));
+        Map<Shape, DamageTrial> trials = new EnumMap<>(Shape.class);
+        NODES.forEach((shape, node) -> trials.put(shape, new DamageTrial(node, room.path())));
         Campaign.of("damaged bytes", 250, 20_000).forEachSeed(seed -> {
             Random random = random(seed);
             Shape shape = Shape.values()[random.nextInt(Shape.values().length)];

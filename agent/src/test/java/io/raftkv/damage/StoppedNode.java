@@ -3,15 +3,15 @@ package io.raftkv.damage;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.Identity;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartingNode;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.TermAndVote;
 import io.raftkv.raft.jraft.JraftFiles;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ final class StoppedNode {
     record Record(long index, Path file, long offset, long end) {}
 
     final Path data;
-    final Identity identity;
+    final StoredIdentity identity;
     final TermAndVote termAndVote = new TermAndVote(TERM, Optional.of(PeerAddress.parse("node2:7000")));
     final List<Record> records = new ArrayList<>();
     final List<Long> snapshots = new ArrayList<>();
@@ -61,7 +61,7 @@ final class StoppedNode {
         this.data = data;
         PreparedNode prepared = new StartingNode(data, NODE_ID, "raft.bootstrap=true").start();
         identity = prepared.identity();
-        try (Life life = new Life(prepared, TERM)) {
+        try (NodeIncarnation life = new NodeIncarnation(prepared, TERM)) {
             remember(life.members(MEMBERS));
             liveOn(life, new Random(shape.ordinal()));
         }
@@ -69,12 +69,12 @@ final class StoppedNode {
         Files.delete(data.resolve("LOCK"));
         disk.deleteTree(data.resolve("state"));
         new JraftFiles(disk, data.resolve("raft")).writeTermAndVote(termAndVote);
-        new WalScan(disk, data).run((entry, file, offset, length) -> {
+        new WalScanner(disk, data).run((entry, file, offset, length) -> {
             records.add(new Record(entry.index(), file.getFileName(), offset, offset + length));
         });
     }
 
-    private void liveOn(Life life, Random random) throws IOException {
+    private void liveOn(NodeIncarnation life, Random random) throws IOException {
         if (shape == Shape.SMALL_LOG) {
             write(life, random, 28);
             return;
@@ -89,13 +89,13 @@ final class StoppedNode {
         }
     }
 
-    private void publish(Life life) throws IOException {
+    private void publish(NodeIncarnation life) throws IOException {
         SnapshotManifest manifest = life.snapshot().manifest();
         manifests.add(manifest);
         snapshots.add(manifest.index());
     }
 
-    private void write(Life life, Random random, int entries) throws IOException {
+    private void write(NodeIncarnation life, Random random, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             List<Mutation> mutations = new ArrayList<>();
             for (int many = random.nextInt(3); many >= 0; many--) {
@@ -118,7 +118,7 @@ final class StoppedNode {
         return Bytes.utf8(text.toString());
     }
 
-    private void remember(Life life) {
+    private void remember(NodeIncarnation life) {
         contents.put(life.appliedIndex(), life.content());
     }
 

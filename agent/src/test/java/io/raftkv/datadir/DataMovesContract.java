@@ -25,7 +25,7 @@ abstract class DataMovesContract {
     static final Instant NOW = Instant.parse("2026-01-09T12:30:45Z");
 
     private interface Moves {
-        void run(MovedData data) throws IOException;
+        void run(MovableDataDirectory data) throws IOException;
     }
 
     @TempDir
@@ -33,7 +33,7 @@ abstract class DataMovesContract {
 
     Path data;
     Path aside;
-    DataPlace place;
+    DataLocation place;
     private Closeable kind;
 
     /** Makes the data directory one of the kind that this is about, until that is closed. */
@@ -47,8 +47,8 @@ abstract class DataMovesContract {
         Files.writeString(data.resolve("deep/.er"), "y");
         Files.writeString(data.resolve("LOCK"), "");
         kind = make(data);
-        aside = MovedData.asideFor(DataMoves.FILES, data, NOW).orElseThrow();
-        place = new DataPlace(data, Optional.of(aside), "9f2c");
+        aside = MovableDataDirectory.asideFor(LocalDataMover.FILES, data, NOW).orElseThrow();
+        place = new DataLocation(data, Optional.of(aside), "9f2c");
     }
 
     @AfterEach
@@ -56,28 +56,28 @@ abstract class DataMovesContract {
         kind.close();
     }
 
-    final MovedData moved(Disk disk) {
+    final MovableDataDirectory moved(Disk disk) {
         LocalFiles files = new LocalFiles(disk);
-        return new MovedData(files, DataMoves.of(files), place);
+        return new MovableDataDirectory(files, LocalDataMover.of(files), place);
     }
 
-    final MovedData moved() {
+    final MovableDataDirectory moved() {
         return moved(new LocalDisk());
     }
 
-    final void unpack(MovedData moved) throws IOException {
+    final void unpack(MovableDataDirectory moved) throws IOException {
         moved.move(DataMove.BEGIN_UNPACKING);
         Path snapshots = Files.createDirectories(place.unpacking().resolve("snapshots"));
         Files.writeString(snapshots.resolve("new"), "n");
         moved.move(DataMove.END_UNPACKING);
     }
 
-    final void restore(MovedData moved) throws IOException {
+    final void restore(MovableDataDirectory moved) throws IOException {
         unpack(moved);
         moved.move(DataMove.PUT_IN_PLACE);
     }
 
-    private static void takeBack(MovedData moved) throws IOException {
+    private static void takeBack(MovableDataDirectory moved) throws IOException {
         moved.move(DataMove.TAKE_OUT);
         moved.move(DataMove.DISCARD);
     }
@@ -118,7 +118,7 @@ abstract class DataMovesContract {
 
         moved().move(DataMove.TIDY);
         assertThat(besideTheData()).containsExactly("data.backup.20260109-123045");
-        assertThat(MovedData.asideFor(DataMoves.FILES, data, NOW))
+        assertThat(MovableDataDirectory.asideFor(LocalDataMover.FILES, data, NOW))
                 .as("in the same second")
                 .contains(aside.resolveSibling("data.backup.20260109-123045-2"));
     }
@@ -177,7 +177,7 @@ abstract class DataMovesContract {
         assertRestored("no rename failed");
     }
 
-    private static boolean fails(MovedData moved, Moves moves) {
+    private static boolean fails(MovableDataDirectory moved, Moves moves) {
         try {
             moves.run(moved);
             return false;
@@ -256,8 +256,9 @@ abstract class DataMovesContract {
 
     @Test
     void shouldDeleteTheDataOfARemovedMember() throws IOException {
-        Path removed = MovedData.asideForRemoved(DataMoves.FILES, data, NOW).orElseThrow();
-        place = new DataPlace(data, Optional.of(removed), "9f2c");
+        Path removed = MovableDataDirectory.asideForRemoved(LocalDataMover.FILES, data, NOW)
+                .orElseThrow();
+        place = new DataLocation(data, Optional.of(removed), "9f2c");
         for (int time = 0; time < 2; time++) {
             moved().move(DataMove.DELETE);
             assertThat(moved().isTaken()).isFalse();

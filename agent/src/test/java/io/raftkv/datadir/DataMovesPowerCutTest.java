@@ -39,7 +39,7 @@ final class DataMovesPowerCutTest {
 
     private final class Life {
         private final SimulatedDisk disk;
-        private final MovedData moved;
+        private final MovableDataDirectory moved;
 
         Life(boolean mounted, boolean unpacked, long seed) throws IOException {
             disk = new SimulatedDisk(seed);
@@ -47,8 +47,8 @@ final class DataMovesPowerCutTest {
             write(DATA.resolve("older"));
             MemoryFiles files = new MemoryFiles(disk, mounted);
             Path beside = mounted ? DATA.resolve("set-aside") : DATA.getParent();
-            DataPlace place = new DataPlace(DATA, Optional.of(beside.resolve("kv.backup.1")), "9f2c");
-            moved = new MovedData(files, DataMoves.of(files), place);
+            DataLocation place = new DataLocation(DATA, Optional.of(beside.resolve("kv.backup.1")), "9f2c");
+            moved = new MovableDataDirectory(files, LocalDataMover.of(files), place);
             if (unpacked) {
                 moved.move(DataMove.BEGIN_UNPACKING);
                 write(place.unpacking().resolve("new"));

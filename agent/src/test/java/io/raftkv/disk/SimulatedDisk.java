@@ -29,7 +29,7 @@ public final class SimulatedDisk implements Disk {
     private static final long BEGINNING_MILLIS = 1_700_000_000_000L;
 
     private final Random random;
-    private final SimulatedNames names = new SimulatedNames();
+    private final SimulatedDirectoryTree names = new SimulatedDirectoryTree();
     private long operations;
     private long powerCutAt = Long.MAX_VALUE;
     private long forceFailureIn = -1;
@@ -140,7 +140,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized boolean isDirectory(Path path) {
-        return names.find(path) instanceof SimulatedNames.Directory;
+        return names.find(path) instanceof SimulatedDirectoryTree.Directory;
     }
 
     @Override

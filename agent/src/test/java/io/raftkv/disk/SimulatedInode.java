@@ -6,7 +6,7 @@ import java.util.BitSet;
 import java.util.function.BooleanSupplier;
 
 /** One file's content twice: as readers see it, and as a power cut would leave it. */
-final class SimulatedInode implements SimulatedNames.Node {
+final class SimulatedInode implements SimulatedDirectoryTree.Node {
     private static final int BLOCK_BYTES = 512;
 
     private byte[] current = new byte[0];

@@ -9,8 +9,8 @@ import io.raftkv.api.cluster.LeaderResponse;
 import io.raftkv.audit.AuditFiles;
 import io.raftkv.auth.Tokens;
 import io.raftkv.config.AuditConfig;
-import io.raftkv.http.AuditTrail.AuditTarget;
-import io.raftkv.http.AuditTrail.RefusalBudget;
+import io.raftkv.http.AgentAuditLog.AuditTarget;
+import io.raftkv.http.AgentAuditLog.RejectionBudget;
 import io.raftkv.node.cluster.NotLeaderException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -164,7 +164,7 @@ final class AuditRouteTest {
         send(server, "POST", "/admin/snapshot", "", "Authorization: Bearer " + Tokens.of("admin"));
 
         List<AuditEntry> entries = entries(server);
-        assertThat(entries.size()).isBetween(RefusalBudget.BURST, RefusalBudget.BURST + 60);
+        assertThat(entries.size()).isBetween(RejectionBudget.BURST, RejectionBudget.BURST + 60);
         assertThat(entries.get(0).action()).isEqualTo("POST /admin/snapshot");
         assertThat(entries.get(1).code()).isEqualTo("FORBIDDEN");
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.node.HealthResponse;
@@ -30,7 +30,7 @@ final class ClusterAndNodeRouteTest {
         server = new TestServer().start();
     }
 
-    private static final Problem NO_LEADER = new Problem(Problem.NO_LEADER, "no leader");
+    private static final HealthProblem NO_LEADER = new HealthProblem(HealthProblem.NO_LEADER, "no leader");
 
     @AfterEach
     void stop() {

@@ -13,8 +13,8 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.node.member.ClusterService;
-import io.raftkv.node.member.DescribedNode;
 import io.raftkv.node.member.PeerStats;
+import io.raftkv.node.member.TestNodeDescriptions;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +68,7 @@ final class FakeCluster implements ClusterService {
     public PeerHello hello(PeerHello from, boolean fromMember) {
         lastRequest = from;
         return new PeerHello(
-                DescribedNode.at("node1", "node1:7000", "http://node1:8080"),
+                TestNodeDescriptions.at("node1", "node1:7000", "http://node1:8080"),
                 "c0ffee",
                 1,
                 "Leader",

@@ -4,7 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
-import io.raftkv.command.Lifetime;
+import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
@@ -15,14 +15,14 @@ import io.raftkv.node.ListItem;
 import io.raftkv.node.ListPage;
 import io.raftkv.node.ListQuery;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.node.watch.Change;
+import io.raftkv.node.watch.KeyChangeEvent;
 import io.raftkv.node.watch.RangeContents;
-import io.raftkv.node.watch.WatchedNode;
-import io.raftkv.node.watch.Watches;
+import io.raftkv.node.watch.WatchBackend;
+import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.AppliedChanges;
 import io.raftkv.statemachine.AppliedKeyChange;
-import io.raftkv.statemachine.ChangeTrail;
-import io.raftkv.statemachine.KeyEnd;
+import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.StoredValue;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A key space in memory with the rules of the real one; {@link #before} lets a test get in the way. */
-public final class FakeKv implements KvService, WatchedNode {
+public final class FakeKv implements KvService, WatchBackend {
     final NavigableMap<Bytes, StoredValue> values = new TreeMap<>();
     long revision = 0;
     public volatile Supplier<CompletableFuture<?>> before = () -> CompletableFuture.completedFuture(null);
@@ -47,7 +47,7 @@ public final class FakeKv implements KvService, WatchedNode {
     volatile int writes;
     public final AtomicInteger asked = new AtomicInteger();
     public volatile Optional<ApiException> refusal = Optional.empty();
-    volatile Optional<Watches> watches = Optional.empty();
+    volatile Optional<WatchHub> watches = Optional.empty();
 
     @Override
     public Optional<ApiException> refusal() {
@@ -73,8 +73,8 @@ public final class FakeKv implements KvService, WatchedNode {
     @Override
     public CompletableFuture<RangeContents> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
         ListPage page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
-        List<Change> keys = page.items().stream()
-                .map(item -> Change.present(item.key(), item.revision(), item.value()))
+        List<KeyChangeEvent> keys = page.items().stream()
+                .map(item -> KeyChangeEvent.present(item.key(), item.revision(), item.value()))
                 .toList();
         return CompletableFuture.completedFuture(new RangeContents(page.revision(), keys, !page.hasMore()));
     }
@@ -141,7 +141,7 @@ public final class FakeKv implements KvService, WatchedNode {
     }
 
     private CommandResult mutate(List<Mutation> mutations) {
-        ChangeTrail trail = new ChangeTrail(revision, new ArrayList<>());
+        AppliedChanges trail = new AppliedChanges(revision, new ArrayList<>());
         List<MutationResult> results = new ArrayList<>();
         for (Mutation mutation : mutations) {
             long previous = find(mutation.key()).map(StoredValue::revision).orElse(0L);
@@ -166,11 +166,11 @@ public final class FakeKv implements KvService, WatchedNode {
     }
 
     /** The service clock stands at 0. */
-    private static KeyEnd end(Lifetime lifetime) {
-        if (lifetime instanceof Lifetime.Session session) {
-            return KeyEnd.with(session.id());
+    private static KeyExpiry end(ExpiryPolicy lifetime) {
+        if (lifetime instanceof ExpiryPolicy.Session session) {
+            return KeyExpiry.with(session.id());
         }
-        return lifetime instanceof Lifetime.Ttl ttl ? KeyEnd.at(ttl.millis()) : null;
+        return lifetime instanceof ExpiryPolicy.Ttl ttl ? KeyExpiry.at(ttl.millis()) : null;
     }
 
     private synchronized ListPage page(ListQuery query) {

@@ -8,7 +8,7 @@ import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecret;
 import io.raftkv.api.access.TokensResponse;
-import io.raftkv.auth.StoredAccess;
+import io.raftkv.auth.TokenStore;
 import io.raftkv.node.token.TokenService;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tokens that a test hands out and takes back by itself; requests to change them succeed, and revoke. */
-public final class FakeTokens implements TokenService, StoredAccess {
+public final class FakeTokens implements TokenService, TokenStore {
     private final Map<String, StoredToken> byHash = new ConcurrentHashMap<>();
     private final AtomicLong changes = new AtomicLong();
 

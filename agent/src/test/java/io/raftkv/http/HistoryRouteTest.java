@@ -11,8 +11,8 @@ import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
 import io.raftkv.api.history.HistorySample;
-import io.raftkv.history.Chronicle;
-import io.raftkv.history.Past;
+import io.raftkv.history.HistoryFile;
+import io.raftkv.history.HistoryRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ final class HistoryRouteTest {
     @Test
     void shouldTellAStopFromAnEndWithoutAWord() throws IOException {
         Instant start = HistoryResolution.MINUTE.startOf(Instant.now().minus(Duration.ofHours(3)));
-        try (Past killed = Past.toWrite(directory)) {
+        try (HistoryFile killed = HistoryFile.toWrite(directory)) {
             killed.add(HistoryEvent.of(start, HistoryEvent.STARTED, "boot", "another"));
             killed.put(
                     HistoryResolution.MINUTE,
@@ -98,11 +98,11 @@ final class HistoryRouteTest {
     void shouldRememberStartsThatFailAlikeOnceAndOutsideOfTheData() throws IOException {
         Path data = Files.createDirectory(directory.resolve("data"));
         for (String reason : List.of("the port is taken", "the port is taken", "the disk is full")) {
-            new Chronicle(data, Optional.empty()).notStarted(AgentExitCode.FAILURE, reason);
-            new Chronicle(data, Optional.of(directory)).notStarted(AgentExitCode.FAILURE, reason);
+            new HistoryRecorder(data, Optional.empty()).notStarted(AgentExitCode.FAILURE, reason);
+            new HistoryRecorder(data, Optional.of(directory)).notStarted(AgentExitCode.FAILURE, reason);
         }
 
-        try (Past past = Past.toRead(directory)) {
+        try (HistoryFile past = HistoryFile.toRead(directory)) {
             assertThat(past.tell(HistoryResolution.HOUR, Instant.EPOCH, Instant.MAX, Instant.now())
                             .events())
                     .extracting(event -> event.details().get("reason"))

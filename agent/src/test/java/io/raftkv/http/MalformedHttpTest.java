@@ -32,7 +32,7 @@ final class MalformedHttpTest {
             server.kv.set("kept", "as it was");
             Campaign.of("malformed HTTP", REQUESTS, TORTURE_REQUESTS).forEachSeed(seed -> {
                 Random random = new Random(seed);
-                send(server.port(), HostileRequest.draw(random, "hostile-" + seed), random);
+                send(server.port(), MalformedRequest.draw(random, "hostile-" + seed), random);
                 assertThat(server.kv.revision).as("changes").isEqualTo(1);
             });
             try (RawClient client = server.client()) {
@@ -47,12 +47,12 @@ final class MalformedHttpTest {
                 .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.ERROR));
     }
 
-    private static void send(int port, HostileRequest request, Random random) throws IOException {
+    private static void send(int port, MalformedRequest request, Random random) throws IOException {
         byte[] bytes = request.bytes();
         int cut = random.nextInt(bytes.length);
-        RawAnswers answers = random.nextInt(3) == 0
-                ? RawAnswers.to(port, Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length))
-                : RawAnswers.to(port, bytes);
+        RawResponses answers = random.nextInt(3) == 0
+                ? RawResponses.to(port, Arrays.copyOf(bytes, cut), Arrays.copyOfRange(bytes, cut, bytes.length))
+                : RawResponses.to(port, bytes);
         String what = request.what() + ": " + new String(bytes, StandardCharsets.ISO_8859_1);
         assertThat(answers.statuses()).as("%.400s", what).allMatch(status -> status >= 400 && status < 500);
         assertThat(answers.statuses().size()).as("%.400s", what).isLessThanOrEqualTo(1);

@@ -2,7 +2,7 @@ package io.raftkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.metrics.MetricsCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,16 +38,16 @@ final class MetricsRouteTest {
     void shouldExposeExactlyTheCatalogue() throws IOException {
         Scrape scrape = Scrape.of(text());
         Map<String, String> wanted = new TreeMap<>();
-        for (MetricsCatalogue metric : MetricsCatalogue.values()) {
+        for (MetricsCatalog metric : MetricsCatalog.values()) {
             wanted.put(metric.metric(), metric.kind().name().toLowerCase(java.util.Locale.ROOT));
         }
-        wanted.remove(MetricsCatalogue.TLS_NOT_AFTER.metric()); // absent without TLS
-        wanted.remove(MetricsCatalogue.HTTP_TOP_CLIENT.metric()); // absent below the connection limit
-        wanted.remove(MetricsCatalogue.TLS_NOT_BEFORE.metric());
+        wanted.remove(MetricsCatalog.TLS_NOT_AFTER.metric()); // absent without TLS
+        wanted.remove(MetricsCatalog.HTTP_TOP_CLIENT.metric()); // absent below the connection limit
+        wanted.remove(MetricsCatalog.TLS_NOT_BEFORE.metric());
         Map<String, String> live = new TreeMap<>(scrape.types);
         live.keySet().removeIf(name -> name.startsWith("jvm_") || name.startsWith("process_"));
         assertThat(live).isEqualTo(wanted);
-        for (MetricsCatalogue metric : MetricsCatalogue.values()) {
+        for (MetricsCatalog metric : MetricsCatalog.values()) {
             if (wanted.containsKey(metric.metric())) {
                 assertThat(scrape.labels.get(metric.metric()))
                         .as(metric.metric())
@@ -144,7 +144,7 @@ final class MetricsRouteTest {
     /** The table in the document is this table; a failure prints what it should be. */
     @Test
     void shouldBeDescribedByTheDocument() throws IOException {
-        String table = Arrays.stream(MetricsCatalogue.values())
+        String table = Arrays.stream(MetricsCatalog.values())
                 .map(metric -> "| `" + metric.metric() + "` | "
                         + metric.kind().name().toLowerCase(java.util.Locale.ROOT) + " | "
                         + (metric.labels().isEmpty() ? "-" : String.join(", ", metric.labels())) + " | "

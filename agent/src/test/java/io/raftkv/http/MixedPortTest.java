@@ -10,7 +10,7 @@ import io.raftkv.config.TlsConfig;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
 import io.raftkv.node.cluster.NotLeaderException;
-import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.PlaintextMode;
 import io.raftkv.tls.TestAuthority;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class MixedPortTest {
 
     @Test
     void shouldServePipelinedRequestsOfBothKindsWhereverTheyAreCut() throws IOException {
-        server.tls = tls(PlainConnections.ACCEPTED, false);
+        server.tls = tls(PlaintextMode.ACCEPTED, false);
         server.start();
         for (int cut = 0; cut < PIPELINED.length(); cut++) {
             try (RawClient client = server.client()) {
@@ -78,7 +78,7 @@ final class MixedPortTest {
 
     @Test
     void shouldReadABodyThatIsLongerThanWhatWasLookedAtFirst() throws IOException {
-        server.tls = tls(PlainConnections.USED, true);
+        server.tls = tls(PlaintextMode.USED, true);
         server.start();
         String value = "v".repeat(300_000);
         try (RawClient client = server.client()) {
@@ -91,7 +91,7 @@ final class MixedPortTest {
 
     @Test
     void shouldAnswerPlainRequestsOnceAndServeNoneWhereTheyAreRefused() throws IOException {
-        server.tls = tls(PlainConnections.REFUSED, false);
+        server.tls = tls(PlaintextMode.REFUSED, false);
         server.start();
         String large = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n" + "v".repeat(900_000);
         for (String sent : List.of(PIPELINED, large, "no HTTP at all")) {
@@ -111,7 +111,7 @@ final class MixedPortTest {
 
     @Test
     void shouldNameTheClientsThatClosingWouldRefuseAndNoOthers() throws IOException {
-        changingOver(server, PlainConnections.ACCEPTED).start();
+        changingOver(server, PlaintextMode.ACCEPTED).start();
         try (RawClient plain = server.client();
                 RawClient encrypted = encrypted(server)) {
             plain.put("/keys/private", "v", "User-Agent: curl/8.5.0 (more)");
@@ -137,7 +137,7 @@ final class MixedPortTest {
 
     @Test
     void shouldNameAClientThatDoesNotKnowTheAuthority() throws IOException {
-        changingOver(server, PlainConnections.ACCEPTED).start();
+        changingOver(server, PlaintextMode.ACCEPTED).start();
         Path other = TestAuthority.put(
                 directory.resolve("other.pem"), TestAuthority.named("other").pem());
         try (RawClient client =
@@ -154,23 +154,23 @@ final class MixedPortTest {
 
     @Test
     void shouldKeepTheLatestKinds() throws IOException {
-        changingOver(server, PlainConnections.ACCEPTED).start();
+        changingOver(server, PlaintextMode.ACCEPTED).start();
         try (RawClient client = server.client()) {
-            for (int i = 0; i <= UnprotectedRequests.KINDS_MAX; i++) {
+            for (int i = 0; i <= InsecureClientLog.KINDS_MAX; i++) {
                 client.get("/version", "User-Agent: steady");
                 client.get("/version", "User-Agent: once/" + i);
             }
         }
 
         assertThat(access().findValuesAsText("program"))
-                .hasSize(UnprotectedRequests.KINDS_MAX)
+                .hasSize(InsecureClientLog.KINDS_MAX)
                 .contains("steady", "once/2", "once/100");
     }
 
     @Test
     void shouldForwardByTlsOnceAllHaveItAndShowSecretsOnlyThen() throws IOException {
-        changingOver(server, PlainConnections.ACCEPTED).start();
-        for (PlainConnections plain : List.of(PlainConnections.USED, PlainConnections.ACCEPTED)) {
+        changingOver(server, PlaintextMode.ACCEPTED).start();
+        for (PlaintextMode plain : List.of(PlaintextMode.USED, PlaintextMode.ACCEPTED)) {
             try (TestServer follower = changingOver(new TestServer(), plain).start();
                     RawClient client = follower.client()) {
                 follower.cluster.before =
@@ -198,11 +198,11 @@ final class MixedPortTest {
 
     @Test
     void shouldHaveShakenHandsWithThePossibleNextLeaderOnceItForwards() throws IOException {
-        changingOver(server, PlainConnections.ACCEPTED).start();
-        try (TestServer next = changingOver(new TestServer(), PlainConnections.ACCEPTED)
-                        .start();
-                TestServer follower = changingOver(new TestServer(), PlainConnections.ACCEPTED)
-                        .start();
+        changingOver(server, PlaintextMode.ACCEPTED).start();
+        try (TestServer next =
+                        changingOver(new TestServer(), PlaintextMode.ACCEPTED).start();
+                TestServer follower =
+                        changingOver(new TestServer(), PlaintextMode.ACCEPTED).start();
                 RawClient client = follower.client()) {
             follower.cluster.members = List.of(
                     new NodeView("node3", "node3:7000", "Voter", next.url(), "follower", "up", null, null, "1.1.0"));
@@ -220,9 +220,9 @@ final class MixedPortTest {
 
     @Test
     void shouldNotListAMemberThatGreetsItWithoutTls() throws IOException {
-        changingOver(server, PlainConnections.USED).start();
+        changingOver(server, PlaintextMode.USED).start();
         try (TestServer follower =
-                        changingOver(new TestServer(), PlainConnections.USED).start();
+                        changingOver(new TestServer(), PlaintextMode.USED).start();
                 RawClient client = follower.client()) {
             follower.cluster.members = List.of(
                     new NodeView("node3", "node3:7000", "Voter", server.url(), "follower", "up", null, null, "1.1.0"));
@@ -271,7 +271,7 @@ final class MixedPortTest {
         }
     }
 
-    private static TestServer changingOver(TestServer server, PlainConnections plain) {
+    private static TestServer changingOver(TestServer server, PlaintextMode plain) {
         server.tls = tls(plain, false);
         server.clusterToken = Optional.of("the-token-of-this-cluster");
         server.authenticator = Tokens.authenticator(server.clusterToken.get());
@@ -279,7 +279,7 @@ final class MixedPortTest {
         return server;
     }
 
-    private static TlsConfig tls(PlainConnections plain, boolean clientAuth) {
+    private static TlsConfig tls(PlaintextMode plain, boolean clientAuth) {
         Optional<Path> own = Optional.of(directory.resolve("node.pem"));
         return new TlsConfig(true, own, own, Optional.of(directory.resolve("ca.pem")), clientAuth, plain);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Role;
 import io.raftkv.api.access.Grant;
 import io.raftkv.api.node.HealthResponse;
@@ -197,7 +197,8 @@ final class OpenApiResponsesTest {
             throw new ApiException(ErrorCode.NO_CONTINUATION, "injected");
         };
         call(409, "GET /admin/backup");
-        Problem problem = new Problem(Problem.DIVERGED, "injected", "replace the node", Map.of("index", "7"));
+        HealthProblem problem =
+                new HealthProblem(HealthProblem.DIVERGED, "injected", "replace the node", Map.of("index", "7"));
         server.node.ready = () -> HealthResponse.of("not ready", "node1", List.of(problem), null);
         call(503, "GET /ready");
     }

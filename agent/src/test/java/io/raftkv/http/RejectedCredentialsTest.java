@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftkv.auth.AuthFailure;
-import io.raftkv.http.RequestRecorder.RejectedCredentials;
+import io.raftkv.http.RequestRecorder.AuthFailureLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
 final class RejectedCredentialsTest {
     @Test
     void shouldNameAClientInTenSecondsAndCountTheOthers() {
-        Logger logger = (Logger) LoggerFactory.getLogger(RejectedCredentials.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(AuthFailureLog.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.addAppender(lines);
         AtomicLong clock = new AtomicLong();
-        RejectedCredentials rejected = new RejectedCredentials(clock::get);
+        AuthFailureLog rejected = new AuthFailureLog(clock::get);
         try {
             for (int i = 0; i <= 20; i++) {
                 rejected.log(AuthFailure.EXPIRED, "10.0.0." + i);

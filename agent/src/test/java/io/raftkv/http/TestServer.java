@@ -17,15 +17,15 @@ import io.raftkv.config.StorageConfig;
 import io.raftkv.config.TlsConfig;
 import io.raftkv.config.WalConfig;
 import io.raftkv.config.WatchConfig;
-import io.raftkv.history.Chronicle;
-import io.raftkv.history.Readings;
+import io.raftkv.history.HistoryRecorder;
+import io.raftkv.history.MetricsSampler;
 import io.raftkv.http.server.EndpointServices;
 import io.raftkv.http.server.HttpServer;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.expiry.SteppedExpiry;
+import io.raftkv.node.watch.WatchHub;
 import io.raftkv.node.watch.WatchLimits;
-import io.raftkv.node.watch.Watches;
-import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.PlaintextMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ public final class TestServer implements AutoCloseable {
     final Metrics metrics = Metrics.create();
     LimitsConfig limits = new LimitsConfig(1 << 20, 4096, 64, Duration.ofSeconds(10), 0, 256 << 20);
     TlsConfig tls =
-            new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlainConnections.REFUSED);
+            new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlaintextMode.REFUSED);
     LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
     AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
     public Authenticator authenticator = Authenticator.off(List.of());
@@ -67,12 +67,12 @@ public final class TestServer implements AutoCloseable {
 
     private PortCertificates certificates;
     private HttpServer server;
-    private Chronicle chronicle;
+    private HistoryRecorder chronicle;
 
     public TestServer start() throws IOException {
         certificates = PortCertificates.watch(config());
-        kv.watches = watchLimits.map(chosen -> new Watches(kv, kv.revision, chosen));
-        chronicle = new Chronicle(history.orElse(audit.dir()), Optional.empty());
+        kv.watches = watchLimits.map(chosen -> new WatchHub(kv, kv.revision, chosen));
+        chronicle = new HistoryRecorder(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(
                 loaded(),
                 new EndpointServices(kv, sessions.service, cluster, leases, tokens, node, kv.watches, chronicle),
@@ -80,7 +80,7 @@ public final class TestServer implements AutoCloseable {
                 certificates,
                 metrics);
         if (history.isPresent()) {
-            chronicle.started(Instant.now(), new Readings(node, cluster, metrics), "1.2.0", 1);
+            chronicle.started(Instant.now(), new MetricsSampler(node, cluster, metrics), "1.2.0", 1);
         }
         return this;
     }
@@ -160,7 +160,7 @@ public final class TestServer implements AutoCloseable {
         if (server != null) {
             server.close();
             chronicle.stopped("the test is over");
-            kv.watches.ifPresent(Watches::close);
+            kv.watches.ifPresent(WatchHub::close);
             certificates.close();
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.config.TlsConfig;
 import io.raftkv.node.cluster.NotLeaderException;
 import io.raftkv.tls.PemFiles;
-import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.PlaintextMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class TlsTest {
                 Optional.of(directory.resolve(key)),
                 Optional.ofNullable(ca).map(directory::resolve),
                 clientAuth,
-                PlainConnections.REFUSED);
+                PlaintextMode.REFUSED);
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class DrainIT {
         TestNode drained = cluster.awaitLeader();
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(20);
-            HttpAnswer answer = drained.post("/admin/drain", "");
+            TestResponse answer = drained.post("/admin/drain", "");
             JsonNode drain = answer.json();
 
             assertThat(answer.status()).as(answer.toString()).isEqualTo(200);

@@ -14,9 +14,9 @@ import io.raftkv.api.kv.SessionApi;
 import io.raftkv.auth.Tokens;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.TokenAdministrator;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -306,13 +306,13 @@ final class ExamplesIT {
     }
 
     private void batch(List<Map<String, String>> operations) throws IOException {
-        HttpAnswer answer = send("POST /batch", JSON.writeValueAsString(Map.of("operations", operations)));
+        TestResponse answer = send("POST /batch", JSON.writeValueAsString(Map.of("operations", operations)));
         assertThat(answer.status()).as("%s", answer).isEqualTo(200);
     }
 
-    private HttpAnswer send(String request, String body) {
+    private TestResponse send(String request, String body) {
         return Await.until(request, SOON, () -> {
-            HttpAnswer answer = TokenAdministrator.send(leader, ADMIN, request, body);
+            TestResponse answer = TokenAdministrator.send(leader, ADMIN, request, body);
             return answer.status() == 503 ? null : answer;
         });
     }
@@ -440,7 +440,7 @@ final class ExamplesIT {
                             name -> Stream.of(name, exchange.getRequestHeaders().getFirst(name)))
                     .toArray(String[]::new);
             byte[] body = exchange.getRequestBody().readAllBytes();
-            HttpAnswer answer = Http.send(exchange.getRequestMethod(), leader.url(target), body, headers);
+            TestResponse answer = Http.send(exchange.getRequestMethod(), leader.url(target), body, headers);
             if (target.contains("wait=") && answer.status() == 201) {
                 granted = answer.revision();
                 exchange.close();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,8 +121,8 @@ final class FailoverIT {
         String url = node.url("/keys/served-by-" + node.id());
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         Await.that(node.id() + " serves, see " + node.log(), limit, () -> {
-            HttpAnswer written = Http.send(PATIENCE, "PUT", url, bytes);
-            HttpAnswer read = Http.send(PATIENCE, "GET", url, null);
+            TestResponse written = Http.send(PATIENCE, "PUT", url, bytes);
+            TestResponse read = Http.send(PATIENCE, "GET", url, null);
             if (written.status() != 201 || read.status() != 200) {
                 throw new IOException("PUT: " + written + ", GET: " + read);
             }

@@ -38,7 +38,7 @@ final class HangIT {
 
         assertThat(node.awaitExit()).isEqualTo(75);
         assertThat(node.logText())
-                .contains("ERROR FatalStop thread name=\"hang-one\" state=WAITING")
+                .contains("ERROR FatalErrorHandler thread name=\"hang-one\" state=WAITING")
                 .contains("held_by=\"hang-other\" at=\"");
         assertThat(node.logText().lines().reduce((before, last) -> last).orElseThrow())
                 .contains(

@@ -3,9 +3,9 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,12 +93,12 @@ class JoiningIT {
         cluster.awaitReady(other);
         assertThat(other.put("a", "1").status()).isEqualTo(201);
 
-        HttpAnswer running = first.post(
+        TestResponse running = first.post(
                 "/cluster/join",
                 "{\"node_id\":\"node9\",\"addr\":\"" + other.raftAddress() + "\",\"http\":\"" + other.url("") + "\"}");
         assertThat(running.status()).isEqualTo(409);
         assertThat(running.text()).contains("wrong cluster");
-        HttpAnswer unnamed =
+        TestResponse unnamed =
                 first.post("/cluster/join", "{\"node_id\":\"node9\",\"addr\":\"" + other.raftAddress() + "\"}");
         assertThat(unnamed.status()).isEqualTo(409);
         assertThat(unnamed.text()).contains("member of another cluster", "--http");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.Writer;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +36,7 @@ class MembershipIT {
             writer.awaitMore(50);
 
             fourth.kill9();
-            HttpAnswer dead = contact.post("/cluster/remove", "{\"node_id\":\"node4\"}");
+            TestResponse dead = contact.post("/cluster/remove", "{\"node_id\":\"node4\"}");
             assertThat(dead.status()).as(dead.toString()).isEqualTo(200);
             assertThat(dead.json().path("voters").asInt()).isEqualTo(4);
             assertThat(dead.json().path("warning").asText()).contains("4 voters tolerate 1");
@@ -44,7 +44,7 @@ class MembershipIT {
 
             // With it, node5 has its state again after a restart.
             assertThat(fifth.post("/admin/snapshot", "").status()).isEqualTo(200);
-            HttpAnswer live = contact.post("/cluster/remove", "{\"node_id\":\"node5\"}");
+            TestResponse live = contact.post("/cluster/remove", "{\"node_id\":\"node5\"}");
             assertThat(live.status()).as(live.toString()).isEqualTo(200);
             writer.awaitMore(50);
             Await.that("node5 reports that it was removed", SOON, () -> saysRemoved(fifth));
@@ -68,7 +68,7 @@ class MembershipIT {
             assertThat(fifth.awaitExit()).isNotZero();
             assertThat(fifth.logTail()).contains("node5 was removed");
 
-            HttpAnswer lifted =
+            TestResponse lifted =
                     contact.post("/cluster/join", "{\"node_id\":\"node5\",\"addr\":\"" + fifth.raftAddress() + "\"}");
             assertThat(lifted.status()).as(lifted.toString()).isEqualTo(200);
             fifth.start();
@@ -95,7 +95,7 @@ class MembershipIT {
                 .findFirst()
                 .orElseThrow();
 
-        HttpAnswer refused = leader.post("/cluster/remove", "{\"node_id\":\"" + other.id() + "\"}");
+        TestResponse refused = leader.post("/cluster/remove", "{\"node_id\":\"" + other.id() + "\"}");
 
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.code()).isEqualTo("QUORUM_AT_RISK");
@@ -118,7 +118,7 @@ class MembershipIT {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
 
-        HttpAnswer removed = leader.post("/cluster/remove", "{\"node_id\":\"" + leader.id() + "\"}");
+        TestResponse removed = leader.post("/cluster/remove", "{\"node_id\":\"" + leader.id() + "\"}");
 
         assertThat(removed.status()).as(removed.toString()).isEqualTo(200);
         Await.that(leader.id() + " reports that it was removed", SOON, () -> saysRemoved(leader));
@@ -144,15 +144,15 @@ class MembershipIT {
         third.start();
         cluster.awaitReady(third);
 
-        HttpAnswer promoted = Await.until("node3 may be promoted", SOON, () -> {
-            HttpAnswer answer = nodes.get(1).post("/cluster/promote", "{\"node_id\":\"node3\"}");
+        TestResponse promoted = Await.until("node3 may be promoted", SOON, () -> {
+            TestResponse answer = nodes.get(1).post("/cluster/promote", "{\"node_id\":\"node3\"}");
             return answer.status() == 200 ? answer : null;
         });
         assertThat(promoted.json().path("suffrage").asText()).isEqualTo("Voter");
         cluster.awaitVoters(3);
 
-        HttpAnswer transferred = Await.until("leadership goes to node3", SOON, () -> {
-            HttpAnswer answer = nodes.get(0).post("/cluster/transfer", "{\"node_id\":\"node3\"}");
+        TestResponse transferred = Await.until("leadership goes to node3", SOON, () -> {
+            TestResponse answer = nodes.get(0).post("/cluster/transfer", "{\"node_id\":\"node3\"}");
             return answer.status() == 200 ? answer : null;
         });
         assertThat(transferred.json().path("leader").asText()).isEqualTo("node3");
@@ -173,7 +173,7 @@ class MembershipIT {
             Thread client = new Thread(() -> {
                 for (int i = 0; !enough.get(); i++) {
                     try {
-                        HttpAnswer answer = node.put(node.id() + "/" + i % 100, "value");
+                        TestResponse answer = node.put(node.id() + "/" + i % 100, "value");
                         if (answer.status() != 201 && !answer.code().equals("OUTCOME_UNKNOWN")) {
                             failures.add(answer.toString());
                         }

@@ -3,7 +3,7 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
@@ -17,7 +17,7 @@ import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,8 +143,8 @@ final class ReplicaHashIT {
         try (DisposableState state =
                 DisposableState.of(disk, scratch, RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(newest))) {
             StateHeader header = state.header();
-            Changes changes = new Changes();
-            changes.put(Space.DATA, Bytes.utf8("key0"), new StoredValue(1, Bytes.utf8("wrong")));
+            ChangeSet changes = new ChangeSet();
+            changes.put(KeyNamespace.DATA, Bytes.utf8("key0"), new StoredValue(1, Bytes.utf8("wrong")));
             StateHash wrong = header.hash().plus(new StateHash(1, 1));
             state.commit(
                     changes,

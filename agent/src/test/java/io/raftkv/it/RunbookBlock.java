@@ -16,7 +16,7 @@ import java.util.Map;
  * @param answers by mode; none where the block has no meaning
  */
 record RunbookBlock(
-        String chapter, String title, String host, String run, Map<RunbookMode, List<RunbookAnswer>> answers) {
+        String chapter, String title, String host, String run, Map<RunbookMode, List<RunbookExpectation>> answers) {
     private static final Duration EVENTUALLY = Duration.ofSeconds(90);
 
     boolean appliesTo(RunbookMode mode) {

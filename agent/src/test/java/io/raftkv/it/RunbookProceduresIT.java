@@ -3,9 +3,9 @@ package io.raftkv.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class RunbookProceduresIT {
     @Test
     void shouldCarryOutStepDownAndOutagesAndKeepWhatWasWritten() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
-        HttpAnswer written = nodes.get(0).put("kept", "value");
+        TestResponse written = nodes.get(0).put("kept", "value");
         assertThat(written.status()).isEqualTo(201);
         try (RunbookProcedures open = procedures.open()) {
             makeLeader("node1");
@@ -58,7 +58,7 @@ class RunbookProceduresIT {
         }
         for (TestNode node : nodes) {
             cluster.awaitReady(node);
-            HttpAnswer read = node.get("/keys/kept");
+            TestResponse read = node.get("/keys/kept");
             assertThat(read.text()).isEqualTo("value");
             assertThat(read.revision()).isEqualTo(written.revision());
             assertThat(node.get("/keys/unwritten").status()).isEqualTo(404);
@@ -69,7 +69,7 @@ class RunbookProceduresIT {
     @Tag("smoke")
     void shouldAddAndRemoveANode() throws IOException {
         List<TestNode> founders = cluster.voters(3);
-        HttpAnswer written = founders.get(1).put("kept", "value");
+        TestResponse written = founders.get(1).put("kept", "value");
         TestNode fourth = cluster.joining("node4", founders.get(0));
         try (RunbookProcedures open = procedures.open()) {
             open.carryOut("add node4, start the service");
@@ -83,7 +83,7 @@ class RunbookProceduresIT {
         }
         assertThat(founders.get(2).data()).doesNotExist();
         cluster.awaitReady(fourth);
-        HttpAnswer read = fourth.get("/keys/kept");
+        TestResponse read = fourth.get("/keys/kept");
         assertThat(read.text()).isEqualTo("value");
         assertThat(read.revision()).isEqualTo(written.revision());
         assertThat(fourth.put("after", "removal").status()).isEqualTo(201);
@@ -93,7 +93,7 @@ class RunbookProceduresIT {
     @Test
     void shouldGoThroughTheNodesOfAnUpgradeAndBack() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
-        HttpAnswer written = nodes.get(0).put("kept", "value");
+        TestResponse written = nodes.get(0).put("kept", "value");
         try (RunbookProcedures open = procedures.open()) {
             Files.writeString(cluster.home().resolve("kvstore-v1.1.0"), "the new program\n");
             for (TestNode node : nodes) {
@@ -111,7 +111,7 @@ class RunbookProceduresIT {
         }
         for (TestNode node : nodes) {
             cluster.awaitReady(node);
-            HttpAnswer read = node.get("/keys/kept");
+            TestResponse read = node.get("/keys/kept");
             assertThat(read.text()).isEqualTo("value");
             assertThat(read.revision()).isEqualTo(written.revision());
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class RunbookRestoreIT {
 
     private final RunbookProcedures procedures = new RunbookProcedures(cluster, "restores.yaml");
 
-    private final RevisionRules revisions = new RevisionRules();
+    private final RevisionInvariants revisions = new RevisionInvariants();
 
     private JsonNode kept;
 
@@ -75,7 +75,7 @@ class RunbookRestoreIT {
                 revisions.lose(put(nodes.get(0), "later/snapshot", node.id()));
                 long acknowledged =
                         nodes.get(0).json("/admin/hash").path("index").asLong();
-                HttpAnswer snapshot = node.post("/admin/snapshot", "");
+                TestResponse snapshot = node.post("/admin/snapshot", "");
                 assertThat(snapshot.status()).isEqualTo(200);
                 assertThat(snapshot.json().path("index").asLong())
                         .as("on " + node.id())
@@ -173,14 +173,14 @@ class RunbookRestoreIT {
     }
 
     private static long put(TestNode node, String key, String value) throws IOException {
-        HttpAnswer answer = node.put(key, value);
+        TestResponse answer = node.put(key, value);
         assertThat(answer.status()).as(answer.toString()).isEqualTo(201);
         return answer.revision();
     }
 
     /** Every key with value and revision; {@code stale} is what stands in this node's own state. */
     private static JsonNode listing(TestNode node, String consistency) throws IOException {
-        HttpAnswer answer = node.get("/keys?values=true&limit=10000&consistency=" + consistency);
+        TestResponse answer = node.get("/keys?values=true&limit=10000&consistency=" + consistency);
         assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
         assertThat(answer.json().path("has_more").asBoolean()).isFalse();
         return answer.json().path("keys");

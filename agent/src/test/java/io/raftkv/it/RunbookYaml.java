@@ -35,13 +35,13 @@ final class RunbookYaml {
 
     private static RunbookBlock block(String chapter, Map<?, ?> entry) {
         requireKeys(entry, "title", "host", "run", "answer", "cluster", "single", "open", "protected");
-        Map<RunbookMode, List<RunbookAnswer>> answers = new LinkedHashMap<>();
+        Map<RunbookMode, List<RunbookExpectation>> answers = new LinkedHashMap<>();
         for (RunbookMode mode : RunbookMode.values()) {
-            List<RunbookAnswer> wanted = new ArrayList<>();
+            List<RunbookExpectation> wanted = new ArrayList<>();
             Stream.concat(Stream.of("answer"), mode.keys().stream())
                     .map(entry::get)
                     .filter(Objects::nonNull)
-                    .forEach(answer -> wanted.add(RunbookAnswer.of((Map<?, ?>) answer)));
+                    .forEach(answer -> wanted.add(RunbookExpectation.of((Map<?, ?>) answer)));
             answers.put(mode, wanted);
         }
         return new RunbookBlock(

@@ -11,9 +11,9 @@ import io.raftkv.auth.Tokens;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.TokenAdministrator;
 import io.raftkv.it.cluster.WatchClient;
 import io.raftkv.tls.TestAuthority;
@@ -264,9 +264,9 @@ final class WatchIT {
         return served(cluster.awaitLeader(), "PUT /keys/" + key, value).revision();
     }
 
-    private static HttpAnswer served(TestNode node, String request, String body) {
+    private static TestResponse served(TestNode node, String request, String body) {
         return Await.until(request, SOON, () -> {
-            HttpAnswer answer = TokenAdministrator.send(node, ADMIN, request, body);
+            TestResponse answer = TokenAdministrator.send(node, ADMIN, request, body);
             return answer.status() < 300 ? answer : null;
         });
     }

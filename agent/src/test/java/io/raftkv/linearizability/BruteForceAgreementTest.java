@@ -15,7 +15,7 @@ class BruteForceAgreementTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAgreeWithBruteForceOnSmallHistories(Evidence evidence) {
+    void shouldAgreeWithBruteForceOnSmallHistories(CheckMode evidence) {
         int[] accepted = new int[1];
         int[] rejected = new int[1];
         Campaign campaign = Campaign.of("small histories by " + evidence, 5_000, 300_000);
@@ -25,7 +25,7 @@ class BruteForceAgreementTest {
             assertThat(verdict)
                     .as("%s", history)
                     .isInstanceOf(
-                            new BruteForce(history, evidence).isLinearizable()
+                            new BruteForceChecker(history, evidence).isLinearizable()
                                     ? Verdict.Linearizable.class
                                     : Verdict.Violation.class);
             int[] counter = verdict instanceof Verdict.Linearizable ? accepted : rejected;
@@ -37,17 +37,17 @@ class BruteForceAgreementTest {
         assertThat(Math.min(accepted[0], rejected[0])).isGreaterThan(both > 100 ? both / 10 : -1);
     }
 
-    private static List<Operation> history(long seed, List<String> keys, Evidence evidence) {
+    private static List<Operation> history(long seed, List<String> keys, CheckMode evidence) {
         RandomHistory random = new RandomHistory(seed, keys, 10, 0);
         List<Operation> history = random.of(3 + (int) (seed % 5), 1 + (int) (seed % 3));
         for (int lies = (int) (seed % 4); lies > 0; lies--) {
             history = random.falsified(history);
         }
-        if (evidence == Evidence.VALUES) {
+        if (evidence == CheckMode.VALUES) {
             return history;
         }
         // Revisions are one counter for all keys, and the checker looks at those of one component: make it one.
-        List<Operation> joined = new ArrayList<>(new Script()
+        List<Operation> joined = new ArrayList<>(new HistoryBuilder()
                 .list(0, 1, keys.stream().collect(Collectors.toMap(key -> key, key -> "")))
                 .operations());
         joined.addAll(history);

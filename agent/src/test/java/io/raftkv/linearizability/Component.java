@@ -10,18 +10,18 @@ import java.util.Map;
 
 /** The operations on keys that meet each other, with keys and values numbered for the search. */
 final class Component {
-    private final RevisionNames names;
-    private final Evidence evidence;
+    private final WriteRevisions names;
+    private final CheckMode evidence;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final List<Map<String, Integer>> values = new ArrayList<>();
-    private final List<Step> definite;
-    private final List<Step> unknown;
+    private final List<SearchStep> definite;
+    private final List<SearchStep> unknown;
 
-    Component(List<Operation> operations, RevisionNames names, Evidence evidence) {
+    Component(List<Operation> operations, WriteRevisions names, CheckMode evidence) {
         this.names = names;
         this.evidence = evidence;
         operations.forEach(this::number);
-        List<Step> steps = operations.stream()
+        List<SearchStep> steps = operations.stream()
                 .map(this::step)
                 .sorted(Comparator.comparingLong(step -> step.operation().invoked()))
                 .toList();
@@ -32,12 +32,12 @@ final class Component {
     }
 
     /** Those that were answered, in the order in which they were invoked. */
-    List<Step> definite() {
+    List<SearchStep> definite() {
         return definite;
     }
 
     /** Those that may have taken effect, without the ones whose effect nobody can have noticed. */
-    List<Step> unknown() {
+    List<SearchStep> unknown() {
         return unknown;
     }
 
@@ -82,24 +82,25 @@ final class Component {
         }
     }
 
-    private Step step(Operation operation) {
+    private SearchStep step(Operation operation) {
         if (operation.request() instanceof Request.Read read) {
-            return new Step(operation, seen(read, (Outcome.Seen) operation.outcome()), List.of(), List.of(), 0, 0);
+            return new SearchStep(
+                    operation, seen(read, (Outcome.Seen) operation.outcome()), List.of(), List.of(), 0, 0);
         }
         Request.Write write = (Request.Write) operation.request();
-        List<Step.Guard> conditions = write.conditions().stream()
+        List<SearchStep.Guard> conditions = write.conditions().stream()
                 .map(condition -> guard(condition.key(), condition.revision()))
                 .toList();
         if (operation.outcome() instanceof Outcome.Refused refused) {
-            return evidence == Evidence.VALUES
-                    ? new Step(operation, List.of(), conditions, List.of(), 0, 0)
-                    : new Step(
+            return evidence == CheckMode.VALUES
+                    ? new SearchStep(operation, List.of(), conditions, List.of(), 0, 0)
+                    : new SearchStep(
                             operation, List.of(guard(refused.key(), refused.revision())), conditions, List.of(), 0, 0);
         }
-        List<Step.Change> changes = write.changes().stream()
-                .map(change -> new Step.Change(keys.get(change.key()), number(change.key(), change.value())))
+        List<SearchStep.Change> changes = write.changes().stream()
+                .map(change -> new SearchStep.Change(keys.get(change.key()), number(change.key(), change.value())))
                 .toList();
-        long[] revisions = evidence == Evidence.VALUES
+        long[] revisions = evidence == CheckMode.VALUES
                 ? new long[0]
                 : write.changes().stream()
                         .filter(change -> change.value() != null)
@@ -108,12 +109,13 @@ final class Component {
                         .sorted()
                         .toArray();
         return revisions.length == 0
-                ? new Step(operation, conditions, List.of(), changes, 0, 0)
-                : new Step(operation, conditions, List.of(), changes, revisions[0], revisions[revisions.length - 1]);
+                ? new SearchStep(operation, conditions, List.of(), changes, 0, 0)
+                : new SearchStep(
+                        operation, conditions, List.of(), changes, revisions[0], revisions[revisions.length - 1]);
     }
 
-    private List<Step.Guard> seen(Request.Read read, Outcome.Seen seen) {
-        List<Step.Guard> guards = new ArrayList<>();
+    private List<SearchStep.Guard> seen(Request.Read read, Outcome.Seen seen) {
+        List<SearchStep.Guard> guards = new ArrayList<>();
         for (String key : read.keys()) {
             Outcome.Version version = seen.versions().get(key);
             BitSet held = new BitSet();
@@ -121,7 +123,7 @@ final class Component {
             if (number >= 0) {
                 held.set(number);
             }
-            guards.add(new Step.Guard(keys.get(key), held, true));
+            guards.add(new SearchStep.Guard(keys.get(key), held, true));
         }
         return guards;
     }
@@ -132,9 +134,9 @@ final class Component {
     }
 
     /** A revision that nobody was told the write of can belong to any write whose revision nobody was told. */
-    private Step.Guard guard(String key, long revision) {
+    private SearchStep.Guard guard(String key, long revision) {
         BitSet held = new BitSet();
-        RevisionNames.Name name = names.name(revision);
+        WriteRevisions.Name name = names.name(revision);
         if (revision == 0) {
             held.set(0);
         } else if (name == null) {
@@ -142,14 +144,14 @@ final class Component {
         } else if (name.key().equals(key) && number(key, name.value()) > 0) {
             held.set(number(key, name.value()));
         }
-        return new Step.Guard(keys.get(key), held, revision == 0 || name != null);
+        return new SearchStep.Guard(keys.get(key), held, revision == 0 || name != null);
     }
 
     /**
      * Leaving out an effect that no other operation waits for explains whatever including it would: what comes next at
      * its keys overwrites it. An unknown deletion always may matter, its effect looks like many others.
      */
-    private static boolean mayMatter(Step unknown, List<Step> steps) {
+    private static boolean mayMatter(SearchStep unknown, List<SearchStep> steps) {
         return unknown.changes().stream()
                 .anyMatch(change -> change.value() == 0
                         || steps.stream()

@@ -13,13 +13,13 @@ final class Counterexample {
     private static final int OPEN_SHOWN = 12;
 
     private final Component component;
-    private final List<Step> order;
-    private final List<Step> open = new ArrayList<>();
+    private final List<SearchStep> order;
+    private final List<SearchStep> open = new ArrayList<>();
 
-    Counterexample(Component component, List<Step> order) {
+    Counterexample(Component component, List<SearchStep> order) {
         this.component = component;
         this.order = order;
-        Set<Step> placed = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<SearchStep> placed = Collections.newSetFromMap(new IdentityHashMap<>());
         placed.addAll(order);
         component.definite().stream().filter(step -> !placed.contains(step)).forEach(open::add);
         component.unknown().stream().filter(step -> !placed.contains(step)).forEach(open::add);
@@ -27,7 +27,7 @@ final class Counterexample {
 
     @Override
     public String toString() {
-        List<Step> shown = order.subList(Math.max(0, order.size() - PLACED_SHOWN), order.size());
+        List<SearchStep> shown = order.subList(Math.max(0, order.size() - PLACED_SHOWN), order.size());
         long origin = component.definite().get(0).operation().invoked();
         StringBuilder text = new StringBuilder("no order explains keys ").append(String.join(", ", component.keys()));
         long answered = order.stream().filter(step -> !step.isUnknown()).count();
@@ -37,7 +37,7 @@ final class Counterexample {
         Map<String, String> state = component.describe(stateAtEnd());
         text.append("then the state is ").append(state).append(", and nothing of this can follow:\n");
         candidates().stream().limit(OPEN_SHOWN).forEach(step -> line(text, step, origin));
-        long unknown = open.stream().filter(Step::isUnknown).count();
+        long unknown = open.stream().filter(SearchStep::isUnknown).count();
         return text.append("operations of unknown outcome left: ")
                 .append(unknown)
                 .toString();
@@ -45,14 +45,14 @@ final class Counterexample {
 
     private int[] stateAtEnd() {
         int[] state = component.initialState();
-        for (Step step : order) {
+        for (SearchStep step : order) {
             state = step.after(state);
         }
         return state;
     }
 
     /** What time allows to come next. */
-    private List<Step> candidates() {
+    private List<SearchStep> candidates() {
         long earliestReturn = open.stream()
                 .mapToLong(step -> step.operation().returned())
                 .min()
@@ -64,7 +64,7 @@ final class Counterexample {
                 .toList();
     }
 
-    private static void line(StringBuilder text, Step step, long origin) {
+    private static void line(StringBuilder text, SearchStep step, long origin) {
         text.append("  ").append(step.operation().describe(origin)).append('\n');
     }
 }

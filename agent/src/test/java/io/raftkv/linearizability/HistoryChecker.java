@@ -11,31 +11,31 @@ public final class HistoryChecker {
 
     private HistoryChecker() {}
 
-    public static Verdict check(List<Operation> history, Evidence evidence) {
+    public static Verdict check(List<Operation> history, CheckMode evidence) {
         return check(history, evidence, CONFIGURATIONS_MAX);
     }
 
     /** @param configurationsMax the bound, for each component, after which the verdict is "undecided" */
-    public static Verdict check(List<Operation> history, Evidence evidence, long configurationsMax) {
-        RevisionNames names = new RevisionNames(history);
+    public static Verdict check(List<Operation> history, CheckMode evidence, long configurationsMax) {
+        WriteRevisions names = new WriteRevisions(history);
         Optional<String> contradiction = names.contradiction();
-        if (contradiction.isEmpty() && evidence == Evidence.VALUES_AND_REVISIONS) {
+        if (contradiction.isEmpty() && evidence == CheckMode.VALUES_AND_REVISIONS) {
             contradiction = RevisionOrder.contradiction(history);
         }
         if (contradiction.isPresent()) {
             return new Verdict.Violation(contradiction.get());
         }
-        Collection<List<Operation>> parts = Components.of(history);
+        Collection<List<Operation>> parts = HistoryPartitioner.of(history);
         long configurations = 0;
         for (List<Operation> part : parts) {
             Component component = new Component(part, names, evidence);
-            Search search = new Search(component, configurationsMax);
-            Search.Result result = search.run();
+            LinearizationSearch search = new LinearizationSearch(component, configurationsMax);
+            LinearizationSearch.Result result = search.run();
             configurations += search.configurations();
-            if (result == Search.Result.NONE) {
+            if (result == LinearizationSearch.Result.NONE) {
                 return new Verdict.Violation(new Counterexample(component, search.longest()).toString());
             }
-            if (result == Search.Result.UNDECIDED) {
+            if (result == LinearizationSearch.Result.UNDECIDED) {
                 return new Verdict.Undecided("after " + configurations + " configurations of keys " + component.keys()
                         + ", " + component.definite().size() + " answered operations and "
                         + component.unknown().size() + " of unknown outcome");

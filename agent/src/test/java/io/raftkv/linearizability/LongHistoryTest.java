@@ -14,7 +14,7 @@ class LongHistoryTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDecideLongHistories(Evidence evidence) {
+    void shouldDecideLongHistories(CheckMode evidence) {
         int components = Campaign.scaled(200, 3000);
         List<Operation> history = new ArrayList<>();
         for (int i = 0; i < components; i++) {
@@ -31,7 +31,7 @@ class LongHistoryTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDecideLongHistoriesThatMayBeWrong(Evidence evidence) {
+    void shouldDecideLongHistoriesThatMayBeWrong(CheckMode evidence) {
         int[] rejected = new int[1];
         long[] started = {System.nanoTime()};
         Campaign.of("long falsified histories by " + evidence, 30, 3000).forEachSeed(seed -> {

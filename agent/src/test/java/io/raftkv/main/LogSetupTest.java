@@ -8,7 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
-import io.raftkv.main.LogSetup.LogLines;
+import io.raftkv.main.LogSetup.ErrorDowngradingAppender;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ final class LogSetupTest {
         encoder.setContext(context);
         encoder.setPattern("%-5level %msg %ex{short}");
         encoder.start();
-        LogLines lines = new LogLines();
+        ErrorDowngradingAppender lines = new ErrorDowngradingAppender();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         lines.setContext(context);
         lines.setEncoder(encoder);

@@ -2,7 +2,7 @@ package io.raftkv.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.main.AgentProcess.LongStart;
+import io.raftkv.main.AgentProcess.StartupTimeoutExtender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class LongStartTest {
     @Test
     void shouldAskForMoreTimeOnlyWhileBytesAreRead() throws IOException {
         Path counters = directory.resolve("io");
-        LongStart start = new LongStart(counters, given::add);
+        StartupTimeoutExtender start = new StartupTimeoutExtender(counters, given::add);
         long[] read = {100L << 20, 200L << 20, 201L << 20, 201L << 20, 300L << 20};
         List<Integer> asked = new ArrayList<>();
         for (long bytes : read) {
@@ -31,12 +31,12 @@ class LongStartTest {
             asked.add(given.size());
         }
         assertThat(asked).containsExactly(1, 2, 2, 2, 3);
-        assertThat(given).containsOnly(LongStart.MORE);
+        assertThat(given).containsOnly(StartupTimeoutExtender.MORE);
     }
 
     @Test
     void shouldReadItsOwnCounters() throws IOException {
-        LongStart start = new LongStart(given::add);
+        StartupTimeoutExtender start = new StartupTimeoutExtender(given::add);
         start.look();
         given.clear();
         Files.readAllBytes(Files.write(directory.resolve("snapshot"), new byte[17 << 20]));
@@ -47,7 +47,7 @@ class LongStartTest {
 
     @Test
     void shouldDoWithoutThemWhereTheyAreHidden() {
-        new LongStart(directory.resolve("absent"), given::add).look();
+        new StartupTimeoutExtender(directory.resolve("absent"), given::add).look();
 
         assertThat(given).isEmpty();
     }

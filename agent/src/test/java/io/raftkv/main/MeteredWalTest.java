@@ -7,7 +7,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.disk.FsyncFailedException;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.disk.SimulatedDisk;
-import io.raftkv.main.Agent.MeteredWal;
+import io.raftkv.main.Agent.MetricsWalListener;
 import io.raftkv.metrics.Metrics;
 import io.raftkv.node.WalCounters;
 import io.raftkv.wal.Wal;
@@ -32,7 +32,7 @@ class MeteredWalTest {
     private static final int SEGMENT_BYTES = 4096;
 
     private final Metrics metrics = Metrics.create();
-    private final MeteredWal listener = new MeteredWal(new WalCounters(), metrics.wal());
+    private final MetricsWalListener listener = new MetricsWalListener(new WalCounters(), metrics.wal());
 
     @Test
     void shouldCountCompactionsThatSucceedAndThoseThatFail() throws IOException {

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.raftkv.main.LogSetup.RepeatedWarnings;
+import io.raftkv.main.LogSetup.RepeatedWarningFilter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +22,7 @@ final class RepeatedWarningsTest {
 
     @BeforeEach
     void setUp() {
-        appender.addFilter(new RepeatedWarnings(nanos::get));
+        appender.addFilter(new RepeatedWarningFilter(nanos::get));
         appender.start();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
@@ -59,7 +59,7 @@ final class RepeatedWarningsTest {
 
     @Test
     void shouldKeepEachOfOurOwnLines() {
-        Logger own = context.getLogger("io.raftkv.node.NodeEvents");
+        Logger own = context.getLogger("io.raftkv.node.EngineEventDispatcher");
         own.warn("the disk is full");
         own.warn("the disk is full");
 

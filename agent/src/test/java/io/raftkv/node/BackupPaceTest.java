@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.OutgoingBackups.BackupPace;
+import io.raftkv.node.BackupService.BackupThrottle;
 import org.junit.jupiter.api.Test;
 
 final class BackupPaceTest {
@@ -11,7 +11,7 @@ final class BackupPaceTest {
     private long index;
     private long worked;
     private long now;
-    private final BackupPace pace = new BackupPace(2, () -> index, () -> worked, () -> now);
+    private final BackupThrottle pace = new BackupThrottle(2, () -> index, () -> worked, () -> now);
 
     private void work(long millis, long tookMillis) {
         worked += millis * MILLI;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.raft.RaftEngineStub;
@@ -23,14 +23,14 @@ final class CompactionTest {
     void shouldKeepOlderSnapshotsIfTheNewestIsDamaged() throws Exception {
         Path data = directory.resolve("data");
         PreparedNode prepared = new StartingNode(data, "node1", "raft.bootstrap=true").start();
-        try (Life life = new Life(prepared, 1)) {
+        try (NodeIncarnation life = new NodeIncarnation(prepared, 1)) {
             life.write("old", 10);
             PublishedSnapshot older = life.snapshot();
             life.write("new", 10);
             Path damaged = life.snapshot().directory().resolve("CURRENT");
             Files.write(damaged, new byte[(int) Files.size(damaged)]);
             DiskReserve full = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
-            Compaction compaction = new Compaction(BackedUpNode.parts(data, prepared), new RaftEngineStub(), full);
+            Compaction compaction = new Compaction(FakeBackupEngine.parts(data, prepared), new RaftEngineStub(), full);
 
             assertThatThrownBy(compaction::run).isInstanceOf(SnapshotInvalidException.class);
 

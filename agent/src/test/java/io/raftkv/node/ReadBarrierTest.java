@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 final class ReadBarrierTest {
-    private final BackedUpNode engine = new BackedUpNode(10, () -> {});
+    private final FakeBackupEngine engine = new FakeBackupEngine(10, () -> {});
 
     @Test
     void shouldAskAgainWhenTheEngineGivesUpBeforeTheRequest() {

@@ -39,7 +39,7 @@ final class ReadQueuesTest {
     }
 
     private KvService service(Duration timeout) {
-        return new KeyValueService(
+        return new ReplicatedKvService(
                 new RaftEngineStub(),
                 null,
                 new MemoryKeySpace(),

@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -25,7 +25,7 @@ final class ReplayWatchTest {
                 new RaftEngineStub() {
                     @Override
                     public EngineStatus status() {
-                        return IntroducedNode.status(EngineRole.FOLLOWER, Optional.empty(), applied);
+                        return HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), applied);
                     }
                 },
                 20,

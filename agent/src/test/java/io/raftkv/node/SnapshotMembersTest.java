@@ -3,18 +3,18 @@ package io.raftkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.command.StateHeader;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.member.DescribedNode;
+import io.raftkv.node.member.TestNodeDescriptions;
 import io.raftkv.raft.GroupConfiguration;
 import io.raftkv.raft.Membership;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.SnapshotMember;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StoredValue;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A snapshot names exactly the configuration in force, with what the records know of each member. */
 final class SnapshotMembersTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
-    private final Changes changes = new Changes();
+    private final ChangeSet changes = new ChangeSet();
 
     @Test
     void shouldNameTheConfigurationAndNobodyElse() {
@@ -53,7 +53,7 @@ final class SnapshotMembersTest {
 
     private void record(String id, String address, String http) {
         Mutation.Put put = (Mutation.Put)
-                MemberDirectory.put(new MemberRecord(DescribedNode.at(id, address, http), MemberIntent.VOTER));
-        changes.put(Space.SYSTEM, put.key(), new StoredValue(1, put.value()));
+                MemberDirectory.put(new MemberRecord(TestNodeDescriptions.at(id, address, http), MemberIntent.VOTER));
+        changes.put(KeyNamespace.SYSTEM, put.key(), new StoredValue(1, put.value()));
     }
 }

@@ -2,7 +2,7 @@ package io.raftkv.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.raft.DiskStall;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -31,7 +31,7 @@ final class StallMonitorTest {
     @Test
     void shouldStepDownOnlyIfTheOthersCanCommitAlone() {
         engine.stall = Optional.of(new DiskStall("a WAL write", Duration.ofSeconds(4)));
-        assertThat(problemsAfter(3)).containsExactly(Problem.DISK_STALLED);
+        assertThat(problemsAfter(3)).containsExactly(HealthProblem.DISK_STALLED);
         assertThat(engine.steppedDown).isFalse();
 
         engine.slowestFollower = 11;
@@ -47,7 +47,7 @@ final class StallMonitorTest {
     @Test
     void shouldReportEntriesThatAreNotCommittedButNotAnIdleLeader() {
         assertThat(problemsAfter(StallMonitor.CHECKS_WITHOUT_PROGRESS_MAX - 1)).isEmpty();
-        assertThat(problemsAfter(1)).containsExactly(Problem.NO_PROGRESS);
+        assertThat(problemsAfter(1)).containsExactly(HealthProblem.NO_PROGRESS);
 
         engine.committed = 11;
         assertThat(problemsAfter(100)).isEmpty();
@@ -57,7 +57,7 @@ final class StallMonitorTest {
         for (int i = 0; i < checks; i++) {
             monitor.check();
         }
-        return monitor.problems().stream().map(Problem::code).toList();
+        return monitor.problems().stream().map(HealthProblem::code).toList();
     }
 
     private static final class Engine extends RaftEngineStub {

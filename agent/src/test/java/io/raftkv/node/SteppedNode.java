@@ -1,7 +1,7 @@
 package io.raftkv.node;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.cluster.PeerHello;
@@ -9,35 +9,35 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.command.ClockReading;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.Disk;
-import io.raftkv.node.bootstrap.ClusterContacts;
-import io.raftkv.node.bootstrap.Identity;
+import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.ConfigurationChanges;
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.LeaseRecord;
 import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.NotServingReason;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.Fence;
-import io.raftkv.node.fencing.LogReach;
+import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.fencing.HelloSender;
+import io.raftkv.node.fencing.HelloVerifier;
+import io.raftkv.node.fencing.MatchIndexRecorder;
 import io.raftkv.node.fencing.MatchIndexStore;
-import io.raftkv.node.fencing.PeerExchange;
+import io.raftkv.node.fencing.NodeFencer;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.node.fencing.PeerUrls;
-import io.raftkv.node.fencing.PeerVerification;
-import io.raftkv.node.fencing.StartInquiry;
-import io.raftkv.node.fencing.StateHashHistory;
+import io.raftkv.node.fencing.StartupFenceCheck;
 import io.raftkv.node.fencing.StoppedEngine;
 import io.raftkv.node.member.ClusterView;
-import io.raftkv.node.member.EpochOpening;
+import io.raftkv.node.member.EpochInitializer;
 import io.raftkv.node.member.FakeAgents;
-import io.raftkv.node.member.Introductions;
+import io.raftkv.node.member.HelloHandler;
 import io.raftkv.node.member.JoinProcedure;
 import io.raftkv.node.member.LeadershipTransfer;
-import io.raftkv.node.member.MembershipIntents;
+import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.node.member.MembershipService;
 import io.raftkv.node.member.PromoteProcedure;
 import io.raftkv.node.member.RemoveProcedure;
@@ -47,7 +47,7 @@ import io.raftkv.raft.Proposer;
 import io.raftkv.raft.ProposerOptions;
 import io.raftkv.raft.RaftEngine;
 import io.raftkv.raft.ReplicatedState;
-import io.raftkv.rocks.StoredKeySpace;
+import io.raftkv.rocks.CheckpointableKeySpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,23 +71,23 @@ public final class SteppedNode {
     private static final int LOOKS_MAX = 1000;
 
     private final NodeIdentity self;
-    private final StoredKeySpace keySpace;
+    private final CheckpointableKeySpace keySpace;
     private final ServingGate gate = new ServingGate();
     private final MemberDirectory directory = new MemberDirectory();
-    private final StateHashHistory hashes;
-    private final Fence fence;
+    private final DivergenceDetector hashes;
+    private final NodeFencer fence;
     private final RaftEngine engine;
-    private final Leadership leadership;
+    private final LeaderTracker leadership;
     private final Proposer proposer;
-    private final EpochOpening epoch;
+    private final EpochInitializer epoch;
     private final JoinProcedure joining;
     private final RemoveProcedure removal;
-    private final MembershipIntents intents;
-    private final LogReach reach;
-    private final Introductions introductions;
-    private final PeerExchange exchange;
+    private final MembershipReconciler intents;
+    private final MatchIndexRecorder reach;
+    private final HelloHandler introductions;
+    private final HelloSender exchange;
     private final MembershipService service;
-    private final KeyValueService keyValues;
+    private final ReplicatedKvService keyValues;
 
     /** Makes the engine, if the node may take part. */
     @FunctionalInterface
@@ -100,14 +100,14 @@ public final class SteppedNode {
             AgentConfig config,
             PreparedNode prepared,
             Disk disk,
-            StoredKeySpace keySpace,
+            CheckpointableKeySpace keySpace,
             long bootRandom,
-            ClusterContacts contacts,
+            PeerClient contacts,
             EngineMaker engineMaker,
             LongSupplier clockMillis,
             Consumer<Throwable> fatal)
             throws IOException, StartRefusedException {
-        Identity identity = prepared.identity();
+        StoredIdentity identity = prepared.identity();
         this.keySpace = keySpace;
         self = new NodeIdentity(
                 identity.nodeId(),
@@ -119,19 +119,19 @@ public final class SteppedNode {
                 BootId.of(identity.bootCounter(), bootRandom),
                 "simulated");
         LongSupplier clockNanos = () -> clockMillis.getAsLong() * 1_000_000;
-        gate.close(NotServingReason.STARTING, new Problem(Problem.STARTING, "this node is starting"));
+        gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
         directory.load(keySpace);
         MatchIndexStore reachRecord = new MatchIndexStore();
         reachRecord.load(keySpace);
         reachRecord.search(prepared.wal().wal(), keySpace.header().applied().index());
         RaftEngine none = new StoppedEngine(
                 keySpace.header().applied().index(), prepared.wal().wal().lastIndex());
-        fence = new Fence(
+        fence = new NodeFencer(
                 self, none, gate, () -> directory.records(self), prepared.identityFile(), fatal, Runnable::run);
         fence.recall(identity.ahead());
-        hashes = new StateHashHistory(self.nodeId(), directory::voters, fence::diverged, raised -> {});
-        ReplicatedState state = new SampledState(
-                new StoredState(
+        hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::diverged, raised -> {});
+        ReplicatedState state = new HashingState(
+                new PersistentReplicatedState(
                         disk,
                         keySpace,
                         prepared.snapshots(),
@@ -140,10 +140,10 @@ public final class SteppedNode {
                 hashes,
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
-        NodeEvents events = new NodeEvents(
+        EngineEventDispatcher events = new EngineEventDispatcher(
                 keySpace, cache, List.of(directory, reachRecord), Optional.empty(), NodeListener.NONE, fatal);
         PeerUrls urls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
-        StartInquiry inquiry = new StartInquiry(self, keySpace.header(), contacts);
+        StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
         engine = inquiry.mayTakePart(
                         Optional.ofNullable(identity.fence()),
                         urls.beforeStart(prepared.membersOnDisk()),
@@ -154,7 +154,7 @@ public final class SteppedNode {
                 : none;
         fence.watch(engine);
 
-        leadership = new Leadership(engine, directory);
+        leadership = new LeaderTracker(engine, directory);
         proposer = Proposer.onDemand(
                 engine,
                 new ProposerOptions(true, 4, 1 << 20, Duration.ofMillis(5), 1000),
@@ -167,13 +167,13 @@ public final class SteppedNode {
         ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexStore(), NO_TIME);
         LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
-        ConfigurationChanges changes = new ConfigurationChanges(engine, writer, leadership, upToDate, LONG);
-        epoch = new EpochOpening(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
+        MembershipWriter changes = new MembershipWriter(engine, writer, leadership, upToDate, LONG);
+        epoch = new EpochInitializer(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
         joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
-        intents = new MembershipIntents(self, directory, changes, epoch, promotion, removal, upToDate);
-        reach = new LogReach(
+        intents = new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
+        reach = new MatchIndexRecorder(
                 self,
                 engine,
                 prepared.wal().wal(),
@@ -183,14 +183,14 @@ public final class SteppedNode {
                 upToDate,
                 () -> keySpace.header().revision(),
                 clockNanos);
-        introductions = new Introductions(
-                self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, () -> null);
-        exchange = new PeerExchange(contacts, urls, introductions::mine, introductions::answered);
-        PeerVerification askingBack = new PeerVerification(
+        introductions =
+                new HelloHandler(self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, () -> null);
+        exchange = new HelloSender(contacts, urls, introductions::mine, introductions::answered);
+        HelloVerifier askingBack = new HelloVerifier(
                 self, true, directory, contacts, introductions::mine, introductions::answered, clockNanos);
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
-        keyValues = new KeyValueService(
+        keyValues = new ReplicatedKvService(
                 engine, writer, keySpace, cache, gate, Optional::empty, leadership, Runnable::run, Runnable::run, LONG);
     }
 

@@ -10,7 +10,7 @@ import io.raftkv.backup.PreparedBackup;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Mutation;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -40,13 +40,13 @@ final class BackupChain {
     BackupChain(Path home, long seed) throws Exception {
         data = home.resolve("node1");
         random = new Random(seed);
-        try (Life life =
+        try (NodeIncarnation life =
                 StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
             write(life, ENTRIES);
             snapshotIndex = life.snapshot().manifest().index();
             write(life, ENTRIES);
         }
-        try (Life life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
             write(life, ENTRIES);
             // Carries no time: it has that of the entry before.
             life.members("node1=node1:7000", "node2=node2:7000");
@@ -57,7 +57,7 @@ final class BackupChain {
         backUp(home);
     }
 
-    private void write(Life life, int entries) throws IOException {
+    private void write(NodeIncarnation life, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             Bytes key = Bytes.utf8("key" + random.nextInt(40));
             life.commit(List.of(
@@ -68,7 +68,7 @@ final class BackupChain {
         }
     }
 
-    private void note(Life life, long stampMillis) {
+    private void note(NodeIncarnation life, long stampMillis) {
         long index = life.appliedIndex();
         states.put(index, new ArchivedState(index, life.content().size(), life.stateHash()));
         stamps.put(index, stampMillis);

@@ -3,9 +3,9 @@ package io.raftkv.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
-import io.raftkv.offline.HashCommand.KeySample;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.offline.HashCommand.SamplingReader;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.StateTotals;
 import io.raftkv.statemachine.StoredValue;
@@ -20,16 +20,17 @@ class KeySampleTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
 
     KeySampleTest() {
-        Changes changes = new Changes();
+        ChangeSet changes = new ChangeSet();
         for (int i = 0; i < KEYS; i++) {
-            changes.put(Space.DATA, Bytes.utf8("key%02d".formatted(i)), new StoredValue(i + 1, Bytes.utf8("v" + i)));
+            changes.put(
+                    KeyNamespace.DATA, Bytes.utf8("key%02d".formatted(i)), new StoredValue(i + 1, Bytes.utf8("v" + i)));
         }
-        changes.put(Space.SYSTEM, Bytes.utf8("record"), new StoredValue(100, Bytes.utf8("not for clients")));
+        changes.put(KeyNamespace.SYSTEM, Bytes.utf8("record"), new StoredValue(100, Bytes.utf8("not for clients")));
         state.commit(changes, state.header());
     }
 
-    private List<KeySample.SampledKey> sample(int size, long seed) {
-        KeySample sample = new KeySample(state, size, seed);
+    private List<SamplingReader.SampledKey> sample(int size, long seed) {
+        SamplingReader sample = new SamplingReader(state, size, seed);
         assertThat(StateTotals.of(sample)).as("who reads sees all").isEqualTo(StateTotals.of(state));
         return sample.keys();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,7 +151,7 @@ class OfflineReadingTest {
     @Test
     void shouldNotCompareMembersOfTwoClusters() throws Exception {
         Path stranger = temporary.resolve("stranger");
-        try (Life life =
+        try (NodeIncarnation life =
                 StoppedNodeFixture.node(stranger).with("raft.bootstrap", "true").live(1)) {
             life.write("a", 1);
         }
@@ -169,7 +169,7 @@ class OfflineReadingTest {
         assertThat(temporary.resolve("nowhere")).doesNotExist();
 
         Path used = node.copyTo(temporary.resolve("used"));
-        try (Life life = StoppedNodeFixture.node(used).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation life = StoppedNodeFixture.node(used).live(StoppedNodeFixture.TERM + 1)) {
             assertThat(life.appliedIndex()).isPositive();
             for (String command : new String[] {"inspect", "check", "hash", "recover"}) {
                 Ended ended = run(command, used);
@@ -180,7 +180,7 @@ class OfflineReadingTest {
     }
 
     private static void writeOn(Path data, String name) throws Exception {
-        try (Life life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
             life.write(name, 3);
         }
     }

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.FenceReason;
 import io.raftkv.node.bootstrap.ForcedRecovery;
-import io.raftkv.node.bootstrap.Identity;
 import io.raftkv.node.bootstrap.IdentityFile;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class RecoverTest {
     Path temporary;
 
     private Path data;
-    private Identity before;
+    private StoredIdentity before;
 
     @BeforeAll
     static void stopANode() throws Exception {
@@ -56,13 +56,13 @@ class RecoverTest {
 
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         assertThat(ended.out()).contains("node2:7000", "node3:7000", "index " + node.lastIndex);
-        Identity after = identity(data);
+        StoredIdentity after = identity(data);
         assertThat(after.clusterId()).isEqualTo(before.clusterId());
         assertThat(after.instanceId()).isEqualTo(before.instanceId());
         assertThat(after.epoch()).isGreaterThan(before.epoch());
         assertThat(after.foundingIndex()).isEqualTo(node.lastIndex);
         try (PreparedNode prepared = StoppedNodeFixture.node(data).start();
-                Life life = new Life(prepared, StoppedNodeFixture.TERM + 2)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, StoppedNodeFixture.TERM + 2)) {
             assertThat(prepared.initialMembership().voters()).hasToString("[node1:7000]");
             assertThat(life.stateHash()).isEqualTo(node.stateHash);
             life.write("after", 2);
@@ -98,7 +98,7 @@ class RecoverTest {
     @Test
     void shouldFindNothingToDoTheSecondTime() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
-        Identity once = identity(data);
+        StoredIdentity once = identity(data);
 
         Ended again = run("recover", data);
 
@@ -124,7 +124,7 @@ class RecoverTest {
             Ended again = run("recover", "--accept-data-loss=" + before.clusterId(), copy);
 
             assertThat(again.exitCode()).as("step %s: %s", step, again.err()).isZero();
-            DirectoryReading ended = DirectoryReading.of(DISK, copy);
+            DataDirectoryReport ended = DataDirectoryReport.of(DISK, copy);
             assertThat(ended.refusal()).isEmpty();
             assertThat(ended.isLoneVoter()).isTrue();
             assertThat(ended.identity().orElseThrow().epoch()).isGreaterThan(before.epoch());
@@ -134,7 +134,7 @@ class RecoverTest {
 
     /** Either the member of before, which must not vote again in a term that it voted in, or the founder. */
     private void requireWholeMember(Path copy, int step) throws IOException {
-        DirectoryReading reading = DirectoryReading.of(DISK, copy);
+        DataDirectoryReport reading = DataDirectoryReport.of(DISK, copy);
         assertThat(reading.refusal()).as("step %s", step).isEmpty();
         boolean old = reading.identity().orElseThrow().epoch() == before.epoch();
         assertThat(reading.isLoneVoter()).isEqualTo(!old);
@@ -143,7 +143,10 @@ class RecoverTest {
     }
 
     private long termBefore() throws IOException {
-        return DirectoryReading.of(DISK, node.data).termAndVote().orElseThrow().term();
+        return DataDirectoryReport.of(DISK, node.data)
+                .termAndVote()
+                .orElseThrow()
+                .term();
     }
 
     @Test
@@ -171,7 +174,7 @@ class RecoverTest {
     void shouldTakeARecoveryBackUntilTheMemberIsStarted() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         long raised =
-                DirectoryReading.of(DISK, data).termAndVote().orElseThrow().term();
+                DataDirectoryReport.of(DISK, data).termAndVote().orElseThrow().term();
 
         assertThat(run("recover", "--take-back", "--dry-run", data).out()).contains("planned");
         assertThat(identity(data)).isNotEqualTo(before);
@@ -180,7 +183,7 @@ class RecoverTest {
 
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         assertThat(again.out()).contains("nothing to do");
-        DirectoryReading reading = DirectoryReading.of(DISK, data);
+        DataDirectoryReport reading = DataDirectoryReport.of(DISK, data);
         assertThat(reading.identity()).contains(before);
         assertThat(reading.isLoneVoter()).isFalse();
         assertThat(reading.termAndVote().orElseThrow().term())
@@ -195,7 +198,7 @@ class RecoverTest {
     void shouldNotTakeBackWhatAnAgentHasWorkedWith() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         StoppedNodeFixture.node(data).start().close();
-        Identity started = identity(data);
+        StoredIdentity started = identity(data);
 
         Ended ended = run("recover", "--take-back", data);
 
@@ -204,11 +207,11 @@ class RecoverTest {
         assertThat(identity(data)).isEqualTo(started);
     }
 
-    private static Identity identity(Path directory) throws Exception {
+    private static StoredIdentity identity(Path directory) throws Exception {
         return identityIn(directory.resolve("raft"));
     }
 
-    private static Identity identityIn(Path raft) throws Exception {
+    private static StoredIdentity identityIn(Path raft) throws Exception {
         return new IdentityFile(DISK, raft).read().orElseThrow();
     }
 }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.StartingNode;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class RepairTest {
         flip(segments(damaged).get(0), 200);
         run("repair", "--to", temporary.resolve("saved"), damaged);
 
-        try (Life life = StoppedNodeFixture.node(temporary.resolve("saved"))
+        try (NodeIncarnation life = StoppedNodeFixture.node(temporary.resolve("saved"))
                 .with("raft.bootstrap", "true")
                 .live(StoppedNodeFixture.TERM + 1)) {
             assertThat(life.content()).hasSize(45);
@@ -134,7 +134,7 @@ class RepairTest {
         StartingNode founder = StoppedNodeFixture.node(twice).with("raft.bootstrap", "true");
         founder.start().close();
         new LocalDisk().deleteTree(twice.resolve("raft"));
-        try (Life life = founder.live(StoppedNodeFixture.TERM + 1)) {
+        try (NodeIncarnation life = founder.live(StoppedNodeFixture.TERM + 1)) {
             life.write("after", 5);
         }
         long last = json(run("hash", "-o", "json", twice)).path("index").asLong();

@@ -1,6 +1,6 @@
 package io.raftkv.offline;
 
-import io.raftkv.node.bootstrap.Life;
+import io.raftkv.node.bootstrap.NodeIncarnation;
 import io.raftkv.node.bootstrap.StartingNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,7 +35,7 @@ final class StoppedNodeFixture {
     StoppedNodeFixture(Path data) throws Exception {
         this.data = data;
         StartingNode node = node(data).with("raft.bootstrap", "true");
-        try (Life life = node.live(TERM)) {
+        try (NodeIncarnation life = node.live(TERM)) {
             life.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
             firstSnapshotIndex =
                     life.write("a" + LONG, 20).snapshot().manifest().index();

@@ -13,7 +13,7 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.offline.StoppedNodeFixture.Ended;
-import io.raftkv.snapshot.FoundSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -183,7 +183,7 @@ class UnpackTest {
                 .matches(found -> !found.broughtIn());
         assertThat(new SnapshotStore(new LocalDisk(), copied).found())
                 .singleElement()
-                .matches(FoundSnapshot::broughtIn);
+                .matches(SnapshotCandidate::broughtIn);
     }
 
     @Test

@@ -8,9 +8,9 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -289,7 +289,8 @@ final class ProposerTest {
     }
 
     private static Command put(String key, String value) {
-        return new Command.Write(Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
+        return new Command.Write(
+                KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
     }
 
     /** Takes entries and applies them when the test says so. */

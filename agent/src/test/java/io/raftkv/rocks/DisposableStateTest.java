@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.command.StateHeader;
 import io.raftkv.config.ConfigLoader;
 import io.raftkv.config.ConfigSources;
@@ -17,7 +17,7 @@ import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileDigest;
 import io.raftkv.statemachine.KeySpace;
 import io.raftkv.statemachine.KeySpaceContract;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.RandomEntries;
@@ -151,7 +151,7 @@ class DisposableStateTest extends KeySpaceContract {
             new KvStateMachine(state).apply(new RandomEntries(LOG_SEED).next(100));
             assertThatThrownBy(() -> state.checkpoint(copy))
                     .isInstanceOfSatisfying(
-                            KeySpaceFailure.class,
+                            KeySpaceException.class,
                             failure -> assertThat(failure.isOutOfSpace()).isTrue());
             assertThat(copy).doesNotExist();
 
@@ -174,7 +174,7 @@ class DisposableStateTest extends KeySpaceContract {
             KvStateMachine machine = new KvStateMachine(state);
             for (int i = 1; i <= 300; i++) {
                 Mutation put = new Mutation.Put(Bytes.utf8("key" + i), value);
-                Command write = new Command.Write(Space.DATA, List.of(), List.of(put));
+                Command write = new Command.Write(KeyNamespace.DATA, List.of(), List.of(put));
                 machine.apply(new LogPosition(1, i), new CommandGroup(i, List.of(write)));
                 most = Math.max(most, state.unflushedBytes());
             }
@@ -187,7 +187,8 @@ class DisposableStateTest extends KeySpaceContract {
         DisposableState state = DisposableState.empty(disk, stateDirectory(), SMALL);
         state.close();
         state.close();
-        assertThatThrownBy(() -> state.get(Space.DATA, Bytes.utf8("a"))).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> state.get(KeyNamespace.DATA, Bytes.utf8("a")))
+                .isInstanceOf(IllegalStateException.class);
     }
 
     private static void readUntil(AtomicBoolean stop, DisposableState state, StateHeader expected) {
@@ -213,9 +214,9 @@ class DisposableStateTest extends KeySpaceContract {
         return snapshot;
     }
 
-    private StateSource source(Path snapshot) {
+    private CheckpointFiles source(Path snapshot) {
         try {
-            return new StateSource(
+            return new CheckpointFiles(
                     snapshot,
                     disk.list(snapshot).stream()
                             .map(file -> file.getFileName().toString())

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.statemachine.KeySpace;
 import io.raftkv.statemachine.KeySpaceContract;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.StateTotals;
@@ -78,7 +78,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
     void shouldRefuseADirectoryWithoutAKeySpace() throws Exception {
         Path empty = Files.createDirectory(directory.resolve("empty"));
         assertThatThrownBy(() -> RocksKeySpace.openReadOnly(empty))
-                .isInstanceOf(KeySpaceFailure.class)
+                .isInstanceOf(KeySpaceException.class)
                 .hasMessageContaining(empty.toString());
     }
 
@@ -102,7 +102,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
         Files.write(largest, bytes);
 
         try (KeySpaceView view = RocksKeySpace.openReadOnly(checkpoint)) {
-            assertThatThrownBy(() -> StateTotals.of(view)).isInstanceOf(KeySpaceFailure.class);
+            assertThatThrownBy(() -> StateTotals.of(view)).isInstanceOf(KeySpaceException.class);
         }
     }
 
@@ -123,7 +123,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
         return new CommandGroup(
                 index,
                 List.of(new Command.Write(
-                        Space.DATA,
+                        KeyNamespace.DATA,
                         List.of(),
                         List.of(new Mutation.Put(Bytes.utf8("key-" + index % 5000), Bytes.wrap(value))))));
     }

@@ -36,7 +36,7 @@ class StateMachineOnRocksTest {
                     .as("seed %s", seed)
                     .isEqualTo(expected.results().subList(0, 200));
             state.checkpoint(checkpoint);
-            state.replace(new StateSource(
+            state.replace(new CheckpointFiles(
                     checkpoint,
                     disk.list(checkpoint).stream()
                             .map(file -> file.getFileName().toString())

@@ -3,11 +3,11 @@ package io.raftkv.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.raft.Await;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.StoredValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,11 +25,11 @@ final class TableCompactionTest {
     void shouldCompactTombstonesWithoutASnapshot() throws IOException {
         try (DisposableState state =
                 DisposableState.empty(new LocalDisk(), directory, RocksOptions.ofBudget(96 << 20))) {
-            Changes puts = new Changes();
-            Changes deletes = new Changes();
+            ChangeSet puts = new ChangeSet();
+            ChangeSet deletes = new ChangeSet();
             for (int i = 0; i < KEYS; i++) {
-                puts.put(Space.DATA, Bytes.utf8("queue/" + i), new StoredValue(i + 1, Bytes.utf8("job")));
-                deletes.remove(Space.DATA, Bytes.utf8("queue/" + i));
+                puts.put(KeyNamespace.DATA, Bytes.utf8("queue/" + i), new StoredValue(i + 1, Bytes.utf8("job")));
+                deletes.remove(KeyNamespace.DATA, Bytes.utf8("queue/" + i));
             }
             state.commit(puts, StateHeader.EMPTY);
             assertThat(state.compact()).isTrue();

@@ -2,8 +2,8 @@ package io.raftkv.simulation;
 
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.node.KvService;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.node.write.RequestTrace;
@@ -48,7 +48,7 @@ final class Clients {
         List<Condition> conditions = new ArrayList<>();
         if (world.random().nextInt(3) == 0) {
             Bytes key = mutations.get(0).key();
-            StoredValue present = machine.keySpace().get(Space.DATA, key);
+            StoredValue present = machine.keySpace().get(KeyNamespace.DATA, key);
             conditions.add(new Condition.RevisionIs(key, present == null ? 0 : present.revision()));
         }
         machine.node()
@@ -74,7 +74,7 @@ final class Clients {
         if (read.isCompletedExceptionally() || stale) {
             return;
         }
-        StoredValue right = machine.engine().group().truth().keySpace().get(Space.DATA, key);
+        StoredValue right = machine.engine().group().truth().keySpace().get(KeyNamespace.DATA, key);
         if (!read.join().equals(Optional.ofNullable(right))) {
             throw new Violation(
                     machine.id() + " reads " + read.join() + " of " + key + " where " + right + " is right");

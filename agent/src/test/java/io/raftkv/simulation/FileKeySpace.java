@@ -1,18 +1,18 @@
 package io.raftkv.simulation;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
-import io.raftkv.command.Space;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
-import io.raftkv.rocks.StateSource;
-import io.raftkv.rocks.StoredKeySpace;
-import io.raftkv.statemachine.Changes;
+import io.raftkv.rocks.CheckpointFiles;
+import io.raftkv.rocks.CheckpointableKeySpace;
+import io.raftkv.statemachine.ChangeSet;
 import io.raftkv.statemachine.KeyRange;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import io.raftkv.statemachine.MemoryKeySpace;
 import io.raftkv.statemachine.ScanVisitor;
@@ -26,7 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** A key space in memory whose checkpoints are two files on any disk: the keys, never changed again, and the header. */
-final class FileKeySpace implements StoredKeySpace {
+final class FileKeySpace implements CheckpointableKeySpace {
     private static final String KEYS = "keys.sst";
     private static final String HEADER = "HEADER";
     /** The local value that the product keeps. */
@@ -45,7 +45,7 @@ final class FileKeySpace implements StoredKeySpace {
         return new FileKeySpace(disk, new MemoryKeySpace());
     }
 
-    static FileKeySpace of(Disk disk, StateSource snapshot) throws IOException {
+    static FileKeySpace of(Disk disk, CheckpointFiles snapshot) throws IOException {
         return new FileKeySpace(disk, read(disk, snapshot.directory()));
     }
 
@@ -72,17 +72,17 @@ final class FileKeySpace implements StoredKeySpace {
         try {
             return read(disk, directory).view();
         } catch (IOException | RuntimeException e) {
-            throw new KeySpaceFailure("no key space in " + directory + ": " + e, e);
+            throw new KeySpaceException("no key space in " + directory + ": " + e, e);
         }
     }
 
     @Override
-    public void replace(StateSource snapshot) throws IOException {
+    public void replace(CheckpointFiles snapshot) throws IOException {
         state = read(disk, snapshot.directory());
     }
 
     @Override
-    public StoredValue get(Space space, Bytes key) {
+    public StoredValue get(KeyNamespace space, Bytes key) {
         return state.get(space, key);
     }
 
@@ -97,12 +97,12 @@ final class FileKeySpace implements StoredKeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         state.scan(space, range, reverse, visitor);
     }
 
     @Override
-    public void commit(Changes changes, StateHeader next) {
+    public void commit(ChangeSet changes, StateHeader next) {
         state.commit(changes, next);
     }
 
@@ -117,7 +117,7 @@ final class FileKeySpace implements StoredKeySpace {
     private byte[] keys() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        for (Space space : Space.values()) {
+        for (KeyNamespace space : KeyNamespace.values()) {
             state.scan(space, KeyRange.prefix(Bytes.utf8("")), false, (key, value) -> {
                 try {
                     out.writeByte(space.ordinal());
@@ -162,10 +162,10 @@ final class FileKeySpace implements StoredKeySpace {
                 in.readLong(),
                 new StateHash(in.readLong(), in.readLong()));
         DataInputStream keys = open(disk, directory.resolve(KEYS));
-        Changes changes = new Changes();
+        ChangeSet changes = new ChangeSet();
         for (int space = keys.readByte(); space >= 0; space = keys.readByte()) {
             Bytes key = bytes(keys);
-            changes.put(Space.values()[space], key, new StoredValue(keys.readLong(), bytes(keys)));
+            changes.put(KeyNamespace.values()[space], key, new StoredValue(keys.readLong(), bytes(keys)));
         }
         Bytes local = bytes(keys);
         if (!local.isEmpty()) {

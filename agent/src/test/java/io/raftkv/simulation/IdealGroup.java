@@ -27,7 +27,7 @@ final class IdealGroup {
     private final String name;
     private final Random random;
     private final Trace trace;
-    private final Truth truth;
+    private final CommittedStateOracle truth;
     private final Map<Long, String> leaderOfTerm = new HashMap<>();
     private final Map<PeerAddress, IdealEngine> engines =
             new TreeMap<>(java.util.Comparator.comparing(PeerAddress::toString));
@@ -45,7 +45,7 @@ final class IdealGroup {
         this.name = name;
         this.random = random;
         this.trace = trace;
-        this.truth = new Truth(epoch, beginning);
+        this.truth = new CommittedStateOracle(epoch, beginning);
         this.members = new Membership(List.of(founder), List.of());
     }
 
@@ -53,7 +53,7 @@ final class IdealGroup {
         return name;
     }
 
-    Truth truth() {
+    CommittedStateOracle truth() {
         return truth;
     }
 

@@ -34,7 +34,7 @@ final class Machine {
     private final World world;
     private final SimulatedDisk disk;
     private final Path data;
-    private final Lessons lessons = new Lessons();
+    private final ExpectedFencingState lessons = new ExpectedFencingState();
     private boolean bootstrap;
     private long cutAt = Long.MAX_VALUE;
     private SteppedNode node;
@@ -64,7 +64,7 @@ final class Machine {
         return data;
     }
 
-    Lessons lessons() {
+    ExpectedFencingState lessons() {
         return lessons;
     }
 

@@ -2,10 +2,10 @@ package io.raftkv.simulation;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.cluster.JoinRequest;
-import io.raftkv.node.bootstrap.DirectoryReading;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
 import io.raftkv.node.bootstrap.ForcedRecovery;
-import io.raftkv.node.bootstrap.Identity;
 import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.Membership;
 import io.raftkv.simulation.World.Backup;
 import java.io.IOException;
@@ -283,9 +283,9 @@ final class Operator {
                 });
     }
 
-    private static Optional<Identity> identity(Machine machine) {
+    private static Optional<StoredIdentity> identity(Machine machine) {
         try {
-            return DirectoryReading.of(machine.disk(), machine.data()).identity();
+            return DataDirectoryReport.of(machine.disk(), machine.data()).identity();
         } catch (IOException e) {
             return Optional.empty();
         }

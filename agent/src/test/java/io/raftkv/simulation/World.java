@@ -6,11 +6,11 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.command.StateHeader;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.disk.SimulatedDisk.Survival;
-import io.raftkv.node.bootstrap.ClusterContacts;
-import io.raftkv.node.bootstrap.Identity;
 import io.raftkv.node.bootstrap.JoinOutcome;
+import io.raftkv.node.bootstrap.PeerClient;
 import io.raftkv.node.bootstrap.PreparedNode;
 import io.raftkv.node.bootstrap.SteppedStart;
+import io.raftkv.node.bootstrap.StoredIdentity;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.statemachine.MemoryKeySpace;
@@ -75,7 +75,7 @@ final class World implements SteppedStart.World {
         return backups;
     }
 
-    ClusterContacts contacts() {
+    PeerClient contacts() {
         return contacts;
     }
 
@@ -120,7 +120,7 @@ final class World implements SteppedStart.World {
 
     /** The group that a starting node belongs to; a founder brings its own. */
     IdealGroup groupOf(Machine machine, PreparedNode prepared, FileKeySpace state) {
-        Identity identity = prepared.identity();
+        StoredIdentity identity = prepared.identity();
         String name = identity.clusterId() + "/" + identity.epoch();
         IdealGroup known = groups.get(name);
         if (known != null) {
@@ -138,7 +138,7 @@ final class World implements SteppedStart.World {
     }
 
     /** A new epoch begins with a state that this cluster once had, and above every epoch that the node has heard of. */
-    private void requireKnown(Machine machine, Identity identity, StateHeader beginning) {
+    private void requireKnown(Machine machine, StoredIdentity identity, StateHeader beginning) {
         String silence = machine.lessons().silence(identity.epoch());
         if (!silence.isEmpty()) {
             throw new Violation(machine.id() + " founds epoch " + identity.epoch() + " although " + silence);
@@ -226,7 +226,7 @@ final class World implements SteppedStart.World {
                 .orElse(null);
     }
 
-    private final class Contacts implements ClusterContacts {
+    private final class Contacts implements PeerClient {
         @Override
         public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
             Machine target = at(baseUrl);

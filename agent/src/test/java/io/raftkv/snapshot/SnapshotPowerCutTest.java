@@ -127,8 +127,8 @@ class SnapshotPowerCutTest {
         private void requireWhole() throws IOException {
             store = new SnapshotStore(disk, DATA);
             store.removeLeftovers();
-            List<FoundSnapshot> found = store.found();
-            for (FoundSnapshot snapshot : found) {
+            List<SnapshotCandidate> found = store.found();
+            for (SnapshotCandidate snapshot : found) {
                 assertThat(snapshot.problem()).as("%s", snapshot.directory()).isEmpty();
                 assertThat(SnapshotVerification.FULL.problems(disk, snapshot.directory()))
                         .isEmpty();
@@ -136,7 +136,7 @@ class SnapshotPowerCutTest {
                         .as("%s brought in", snapshot.directory())
                         .isFalse();
             }
-            SnapshotChoice choice = store.choose();
+            SnapshotSelection choice = store.choose();
             long chosen =
                     choice.chosen().map(snapshot -> snapshot.manifest().index()).orElse(0L);
             assertThat(chosen).isGreaterThanOrEqualTo(newestIndex);

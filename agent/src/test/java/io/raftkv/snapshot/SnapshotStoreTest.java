@@ -50,7 +50,7 @@ class SnapshotStoreTest {
         node.snapshot();
         PublishedSnapshot highest = node.snapshot();
 
-        SnapshotChoice choice = node.store.choose();
+        SnapshotSelection choice = node.store.choose();
 
         assertThat(choice.chosen()).contains(highest);
         assertThat(choice.broughtIn()).isFalse();
@@ -65,7 +65,7 @@ class SnapshotStoreTest {
         node.letTimePass();
         SnapshotFixture.copyOver(backup.directory(), node.store.directory().resolve(name(backup)));
 
-        SnapshotChoice choice = node.store.choose();
+        SnapshotSelection choice = node.store.choose();
 
         assertThat(choice.chosen().orElseThrow().manifest()).isEqualTo(backup.manifest());
         assertThat(choice.broughtIn()).isTrue();
@@ -84,7 +84,7 @@ class SnapshotStoreTest {
         SnapshotFixture.copyKeepingTimes(
                 foreign.directory(), node.store.directory().resolve(name(foreign)));
 
-        SnapshotChoice choice = node.store.choose();
+        SnapshotSelection choice = node.store.choose();
 
         assertThat(own.manifest().index()).isGreaterThan(foreign.manifest().index());
         assertThat(choice.chosen().orElseThrow().manifest()).isEqualTo(foreign.manifest());
@@ -120,7 +120,7 @@ class SnapshotStoreTest {
         SnapshotFixture.copyOver(backup.directory(), copied);
         Corruption.FLIPPED_BYTE.apply(copied.resolve(anyFile(backup)));
 
-        SnapshotChoice choice = node.store.choose();
+        SnapshotSelection choice = node.store.choose();
 
         assertThat(choice.chosen()).isEmpty();
         assertThat(choice.broughtIn()).isTrue();
@@ -144,7 +144,7 @@ class SnapshotStoreTest {
                 .isInstanceOf(SnapshotInvalidException.class)
                 .hasMessageContaining(bad.directory().toString());
         if (corruption != Corruption.FLIPPED_BYTE) {
-            SnapshotChoice choice = node.store.choose();
+            SnapshotSelection choice = node.store.choose();
             assertThat(choice.chosen()).contains(good);
             assertThat(choice.others().get(0).problem()).isNotEmpty();
         }

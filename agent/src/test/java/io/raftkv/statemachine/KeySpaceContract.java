@@ -3,8 +3,8 @@ package io.raftkv.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
-import io.raftkv.command.Space;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import java.util.ArrayList;
@@ -32,24 +32,24 @@ public abstract class KeySpaceContract {
     @Test
     void shouldBeginEmpty() {
         assertThat(keySpace.header()).isEqualTo(StateHeader.EMPTY);
-        assertThat(keySpace.get(Space.DATA, bytes("a"))).isNull();
+        assertThat(keySpace.get(KeyNamespace.DATA, bytes("a"))).isNull();
         assertThat(keySpace.local("none")).isNull();
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, false)).isEmpty();
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).isEmpty();
     }
 
     @Test
     void shouldReturnWhatWasCommittedWithItsHeader() {
-        Changes changes = new Changes();
-        changes.put(Space.DATA, bytes("a"), new StoredValue(7, bytes("value")));
-        changes.put(Space.DATA, bytes("empty"), new StoredValue(8, Bytes.EMPTY));
+        ChangeSet changes = new ChangeSet();
+        changes.put(KeyNamespace.DATA, bytes("a"), new StoredValue(7, bytes("value")));
+        changes.put(KeyNamespace.DATA, bytes("empty"), new StoredValue(8, Bytes.EMPTY));
         changes.putLocal("configuration", bytes("n1"));
         StateHeader header =
                 new StateHeader(new LogPosition(3, 9), 8, 1_700_000_000_000L, 2, 2, 11, new StateHash(-1, 5));
 
         keySpace.commit(changes, header);
 
-        assertThat(keySpace.get(Space.DATA, bytes("a"))).isEqualTo(new StoredValue(7, bytes("value")));
-        assertThat(keySpace.get(Space.DATA, bytes("empty"))).isEqualTo(new StoredValue(8, Bytes.EMPTY));
+        assertThat(keySpace.get(KeyNamespace.DATA, bytes("a"))).isEqualTo(new StoredValue(7, bytes("value")));
+        assertThat(keySpace.get(KeyNamespace.DATA, bytes("empty"))).isEqualTo(new StoredValue(8, Bytes.EMPTY));
         assertThat(keySpace.local("configuration")).isEqualTo(bytes("n1"));
         assertThat(keySpace.header()).isEqualTo(header);
     }
@@ -58,51 +58,51 @@ public abstract class KeySpaceContract {
     void shouldRemoveKeys() {
         put("a");
         put("b");
-        Changes changes = new Changes();
-        changes.remove(Space.DATA, bytes("a"));
-        changes.remove(Space.DATA, bytes("never there"));
+        ChangeSet changes = new ChangeSet();
+        changes.remove(KeyNamespace.DATA, bytes("a"));
+        changes.remove(KeyNamespace.DATA, bytes("never there"));
 
         keySpace.commit(changes, StateHeader.EMPTY);
 
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, false)).containsExactly("b");
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("b");
     }
 
     @Test
     void shouldKeepSpacesApart() {
-        Changes changes = new Changes();
-        changes.put(Space.SYSTEM, bytes("member/n1"), new StoredValue(1, bytes("x")));
+        ChangeSet changes = new ChangeSet();
+        changes.put(KeyNamespace.SYSTEM, bytes("member/n1"), new StoredValue(1, bytes("x")));
         keySpace.commit(changes, StateHeader.EMPTY);
 
-        assertThat(keySpace.get(Space.DATA, bytes("member/n1"))).isNull();
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, false)).isEmpty();
-        assertThat(keys(keySpace, Space.SYSTEM, KeyRange.ALL, false)).containsExactly("member/n1");
+        assertThat(keySpace.get(KeyNamespace.DATA, bytes("member/n1"))).isNull();
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).isEmpty();
+        assertThat(keys(keySpace, KeyNamespace.SYSTEM, KeyRange.ALL, false)).containsExactly("member/n1");
     }
 
     @Test
     void shouldScanHalfOpenRangesInBothDirections() {
         List.of("a", "b", "b1", "c", "d").forEach(this::put);
 
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, false)).containsExactly("a", "b", "b1", "c", "d");
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, true)).containsExactly("d", "c", "b1", "b", "a");
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("a", "b", "b1", "c", "d");
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, true)).containsExactly("d", "c", "b1", "b", "a");
         KeyRange middle = new KeyRange(bytes("b"), bytes("d"));
-        assertThat(keys(keySpace, Space.DATA, middle, false)).containsExactly("b", "b1", "c");
-        assertThat(keys(keySpace, Space.DATA, middle, true)).containsExactly("c", "b1", "b");
-        assertThat(keys(keySpace, Space.DATA, KeyRange.prefix(bytes("b")), true))
+        assertThat(keys(keySpace, KeyNamespace.DATA, middle, false)).containsExactly("b", "b1", "c");
+        assertThat(keys(keySpace, KeyNamespace.DATA, middle, true)).containsExactly("c", "b1", "b");
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.prefix(bytes("b")), true))
                 .containsExactly("b1", "b");
-        assertThat(keys(keySpace, Space.DATA, new KeyRange(bytes("c"), bytes("b")), false))
+        assertThat(keys(keySpace, KeyNamespace.DATA, new KeyRange(bytes("c"), bytes("b")), false))
                 .isEmpty();
     }
 
     @Test
     void shouldOrderKeysAsUnsignedBytes() {
-        Changes changes = new Changes();
+        ChangeSet changes = new ChangeSet();
         for (int first : new int[] {0x80, 0x00, 0xff, 0x7f}) {
-            changes.put(Space.DATA, Bytes.wrap(new byte[] {(byte) first}), new StoredValue(1, Bytes.EMPTY));
+            changes.put(KeyNamespace.DATA, Bytes.wrap(new byte[] {(byte) first}), new StoredValue(1, Bytes.EMPTY));
         }
         keySpace.commit(changes, StateHeader.EMPTY);
 
         List<Integer> seen = new ArrayList<>();
-        keySpace.scan(Space.DATA, KeyRange.ALL, false, (key, value) -> seen.add(key.unsafeArray()[0] & 0xff));
+        keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> seen.add(key.unsafeArray()[0] & 0xff));
         assertThat(seen).containsExactly(0x00, 0x7f, 0x80, 0xff);
     }
 
@@ -111,7 +111,7 @@ public abstract class KeySpaceContract {
         List.of("a", "b", "c").forEach(this::put);
         List<String> seen = new ArrayList<>();
 
-        keySpace.scan(Space.DATA, KeyRange.ALL, false, (key, value) -> {
+        keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> {
             seen.add(key.toUtf8());
             return seen.size() < 2;
         });
@@ -125,22 +125,22 @@ public abstract class KeySpaceContract {
         StateHeader before = keySpace.header();
         try (KeySpaceView view = keySpace.view()) {
             put("b");
-            Changes changes = new Changes();
-            changes.remove(Space.DATA, bytes("a"));
+            ChangeSet changes = new ChangeSet();
+            changes.remove(KeyNamespace.DATA, bytes("a"));
             changes.putLocal("later", bytes("x"));
             keySpace.commit(changes, before.withApplied(new LogPosition(1, 99)));
 
-            assertThat(keys(view, Space.DATA, KeyRange.ALL, false)).containsExactly("a");
-            assertThat(view.get(Space.DATA, bytes("a"))).isNotNull();
+            assertThat(keys(view, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("a");
+            assertThat(view.get(KeyNamespace.DATA, bytes("a"))).isNotNull();
             assertThat(view.local("later")).isNull();
             assertThat(view.header()).isEqualTo(before);
         }
-        assertThat(keys(keySpace, Space.DATA, KeyRange.ALL, false)).containsExactly("b");
+        assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("b");
     }
 
     private void put(String key) {
-        Changes changes = new Changes();
-        changes.put(Space.DATA, bytes(key), new StoredValue(1, bytes("value of " + key)));
+        ChangeSet changes = new ChangeSet();
+        changes.put(KeyNamespace.DATA, bytes(key), new StoredValue(1, bytes("value of " + key)));
         keySpace.commit(
                 changes,
                 keySpace.header()
@@ -148,7 +148,7 @@ public abstract class KeySpaceContract {
                                 new LogPosition(1, keySpace.header().applied().index() + 1)));
     }
 
-    private static List<String> keys(KeySpaceReader reader, Space space, KeyRange range, boolean reverse) {
+    private static List<String> keys(KeySpaceReader reader, KeyNamespace space, KeyRange range, boolean reverse) {
         List<String> keys = new ArrayList<>();
         reader.scan(space, range, reverse, (key, value) -> keys.add(key.toUtf8()));
         return keys;

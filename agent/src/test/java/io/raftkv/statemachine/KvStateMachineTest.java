@@ -11,10 +11,10 @@ import io.raftkv.command.CommandResult.ConditionFailed;
 import io.raftkv.command.CommandResult.EpochOpened;
 import io.raftkv.command.CommandResult.Written;
 import io.raftkv.command.Condition;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
-import io.raftkv.command.Space;
 import io.raftkv.command.StateHash;
 import io.raftkv.command.StateHeader;
 import io.raftkv.util.InvariantViolation;
@@ -51,7 +51,7 @@ class KvStateMachineTest {
                         new MutationResult(0, true),
                         new MutationResult(3, false),
                         new MutationResult(4, true));
-        assertThat(keySpace.get(Space.DATA, A)).isEqualTo(new StoredValue(4, Bytes.utf8("3")));
+        assertThat(keySpace.get(KeyNamespace.DATA, A)).isEqualTo(new StoredValue(4, Bytes.utf8("3")));
         assertThat(keySpace.header().keyCount()).isEqualTo(1);
         assertThat(keySpace.header().dataBytes()).isEqualTo(2);
     }
@@ -74,7 +74,7 @@ class KvStateMachineTest {
         StateHeader before = keySpace.header();
 
         CommandResult result = apply(new Command.Write(
-                Space.DATA,
+                KeyNamespace.DATA,
                 List.of(
                         condition.equals("exists")
                                 ? new Condition.Exists(A)
@@ -83,7 +83,7 @@ class KvStateMachineTest {
 
         if (holds) {
             assertThat(((Written) result).mutations().get(0).existed()).isEqualTo(present);
-            assertThat(keySpace.get(Space.DATA, A).value()).isEqualTo(Bytes.utf8("after"));
+            assertThat(keySpace.get(KeyNamespace.DATA, A).value()).isEqualTo(Bytes.utf8("after"));
         } else {
             assertThat(result).isEqualTo(new ConditionFailed(0, A, present ? 1 : 0));
             assertThat(keySpace.header().revision()).isEqualTo(before.revision());
@@ -95,17 +95,17 @@ class KvStateMachineTest {
     void shouldNameTheFirstConditionThatFails() {
         write(put(A, "1"));
         CommandResult result = apply(new Command.Write(
-                Space.DATA,
+                KeyNamespace.DATA,
                 List.of(new Condition.Exists(A), new Condition.RevisionIs(B, 9), new Condition.RevisionIs(A, 0)),
                 List.of(put(B, "never"))));
         assertThat(result).isEqualTo(new ConditionFailed(1, B, 0));
-        assertThat(keySpace.get(Space.DATA, B)).isNull();
+        assertThat(keySpace.get(KeyNamespace.DATA, B)).isNull();
     }
 
     @Test
     void shouldAnswerAWriteThatOnlyChecks() {
         write(put(A, "1"));
-        assertThat(apply(new Command.Write(Space.DATA, List.of(new Condition.RevisionIs(A, 1)), List.of())))
+        assertThat(apply(new Command.Write(KeyNamespace.DATA, List.of(new Condition.RevisionIs(A, 1)), List.of())))
                 .isEqualTo(new Written(1, List.of()));
     }
 
@@ -116,13 +116,13 @@ class KvStateMachineTest {
                         new CommandGroup(
                                 5,
                                 List.of(
-                                        new Command.Write(Space.DATA, List.of(), List.of(put(A, "1"))),
+                                        new Command.Write(KeyNamespace.DATA, List.of(), List.of(put(A, "1"))),
                                         new Command.Write(
-                                                Space.DATA,
+                                                KeyNamespace.DATA,
                                                 List.of(new Condition.RevisionIs(A, 1)),
                                                 List.of(put(A, "2"))),
                                         new Command.Write(
-                                                Space.DATA,
+                                                KeyNamespace.DATA,
                                                 List.of(new Condition.RevisionIs(A, 1)),
                                                 List.of(put(A, "3"))))))
                 .results();
@@ -165,7 +165,7 @@ class KvStateMachineTest {
 
     @Test
     void shouldCountOnlyTheDataSpace() {
-        apply(new Command.Write(Space.SYSTEM, List.of(), List.of(put(A, "12345"))));
+        apply(new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(put(A, "12345"))));
         assertThat(keySpace.header().keyCount()).isZero();
         assertThat(keySpace.header().dataBytes()).isZero();
         assertThat(keySpace.header().hash()).isNotEqualTo(StateHash.EMPTY);
@@ -186,9 +186,10 @@ class KvStateMachineTest {
         StateHeader before = keySpace.header();
         int commits = keySpace.commits();
 
-        KvStateMachine.Applied again = machine.apply(
+        KvStateMachine.AppliedEntry again = machine.apply(
                 new LogPosition(1, 1),
-                new CommandGroup(9, List.of(new Command.Write(Space.DATA, List.of(), List.of(put(A, "other"))))));
+                new CommandGroup(
+                        9, List.of(new Command.Write(KeyNamespace.DATA, List.of(), List.of(put(A, "other"))))));
 
         assertThat(again.results()).isEmpty();
         assertThat(keySpace.header()).isEqualTo(before);
@@ -201,7 +202,7 @@ class KvStateMachineTest {
         StateHeader before = keySpace.header();
         assertThat(machine.skip(new LogPosition(3, 7))).isEqualTo(before.withApplied(new LogPosition(3, 7)));
         assertThat(machine.skip(new LogPosition(3, 6)).applied()).isEqualTo(new LogPosition(3, 7));
-        assertThat(keySpace.get(Space.DATA, A)).isNotNull();
+        assertThat(keySpace.get(KeyNamespace.DATA, A)).isNotNull();
     }
 
     @Test
@@ -220,7 +221,7 @@ class KvStateMachineTest {
     }
 
     private CommandResult write(Mutation... mutations) {
-        return apply(new Command.Write(Space.DATA, List.of(), List.of(mutations)));
+        return apply(new Command.Write(KeyNamespace.DATA, List.of(), List.of(mutations)));
     }
 
     private CommandResult apply(Command command) {

@@ -1,7 +1,7 @@
 package io.raftkv.statemachine;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.StateHeader;
 import java.util.EnumMap;
 import java.util.Map;
@@ -10,13 +10,13 @@ import java.util.TreeMap;
 
 /** A key space in maps: what the real one is compared with. For one thread. */
 public final class MemoryKeySpace implements KeySpace {
-    private final Map<Space, NavigableMap<Bytes, StoredValue>> values = new EnumMap<>(Space.class);
+    private final Map<KeyNamespace, NavigableMap<Bytes, StoredValue>> values = new EnumMap<>(KeyNamespace.class);
     private final Map<String, Bytes> locals = new TreeMap<>();
     private StateHeader header = StateHeader.EMPTY;
     private int commits;
 
     public MemoryKeySpace() {
-        for (Space space : Space.values()) {
+        for (KeyNamespace space : KeyNamespace.values()) {
             values.put(space, new TreeMap<>());
         }
     }
@@ -36,7 +36,7 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public StoredValue get(Space space, Bytes key) {
+    public StoredValue get(KeyNamespace space, Bytes key) {
         return values.get(space).get(key);
     }
 
@@ -51,7 +51,7 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
         NavigableMap<Bytes, StoredValue> all = values.get(space);
         NavigableMap<Bytes, StoredValue> inRange = range.end() == null
                 ? all.tailMap(range.start(), true)
@@ -66,7 +66,7 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public void commit(Changes changes, StateHeader next) {
+    public void commit(ChangeSet changes, StateHeader next) {
         commits++;
         changes.forEach((key, value) -> {
             if (value == null) {
@@ -84,7 +84,7 @@ public final class MemoryKeySpace implements KeySpace {
         MemoryKeySpace instant = copy();
         return new KeySpaceView() {
             @Override
-            public StoredValue get(Space space, Bytes key) {
+            public StoredValue get(KeyNamespace space, Bytes key) {
                 return instant.get(space, key);
             }
 
@@ -99,7 +99,7 @@ public final class MemoryKeySpace implements KeySpace {
             }
 
             @Override
-            public void scan(Space space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+            public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
                 instant.scan(space, range, reverse, visitor);
             }
 

@@ -6,10 +6,10 @@ import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
 import io.raftkv.command.Condition;
-import io.raftkv.command.Lifetime;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -70,7 +70,7 @@ public final class RandomEntries {
         List<Condition.RevisionIs> keys = new ArrayList<>();
         for (int i = random.nextInt(KEYS); i > 0; i--) {
             Bytes key = key();
-            StoredValue present = machine.keySpace().get(Space.DATA, key);
+            StoredValue present = machine.keySpace().get(KeyNamespace.DATA, key);
             keys.add(new Condition.RevisionIs(key, present == null ? 0 : present.revision()));
         }
         return new Command.Expire(keys);
@@ -81,16 +81,16 @@ public final class RandomEntries {
         return sessions.get(Math.max(0, sessions.size() - 1 - random.nextInt(2)));
     }
 
-    private Lifetime lifetime() {
+    private ExpiryPolicy lifetime() {
         return switch (random.nextInt(3)) {
-            case 0 -> new Lifetime.Ttl(1 + random.nextInt(30));
-            case 1 -> new Lifetime.Session(session());
+            case 0 -> new ExpiryPolicy.Ttl(1 + random.nextInt(30));
+            case 1 -> new ExpiryPolicy.Session(session());
             default -> null;
         };
     }
 
     private Command write() {
-        Space space = random.nextInt(4) == 0 ? Space.SYSTEM : Space.DATA;
+        KeyNamespace space = random.nextInt(4) == 0 ? KeyNamespace.SYSTEM : KeyNamespace.DATA;
         List<Condition> conditions = new ArrayList<>();
         List<Mutation> mutations = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -103,7 +103,7 @@ public final class RandomEntries {
             mutations.add(
                     random.nextInt(3) == 0
                             ? new Mutation.Delete(key())
-                            : new Mutation.Put(key(), value(), space == Space.DATA ? lifetime() : null));
+                            : new Mutation.Put(key(), value(), space == KeyNamespace.DATA ? lifetime() : null));
         }
         return new Command.Write(space, conditions, mutations);
     }

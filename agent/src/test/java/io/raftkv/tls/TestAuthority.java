@@ -17,9 +17,9 @@ public record TestAuthority(IssuedCertificate own) {
     }
 
     /** Counted from now. */
-    public static CertificateMaker days(int from, int until) {
+    public static CertificateGenerator days(int from, int until) {
         Instant now = Instant.now();
-        return new CertificateMaker(now.plus(Duration.ofDays(from)), now.plus(Duration.ofDays(until)));
+        return new CertificateGenerator(now.plus(Duration.ofDays(from)), now.plus(Duration.ofDays(until)));
     }
 
     public String pem() {

@@ -45,7 +45,7 @@ final class SmallLog {
         for (Path file : disk.list(DIRECTORY)) {
             files.put(file, disk.content(file));
         }
-        new WalScan(disk, DIRECTORY).run((entry, file, offset, length) -> {
+        new WalScanner(disk, DIRECTORY).run((entry, file, offset, length) -> {
             records.add(new Record(entry, file, offset, length, batchOf.get(entry.index())));
             ends.put(file, offset + length);
         });

@@ -101,11 +101,12 @@ class WalConcurrencyTest {
                 LogHold hold = wal.hold(wal.firstIndex());
                 long after = wal.firstIndex() + 5;
                 Path target = Files.createDirectory(directory.resolve("copy-" + round));
-                new WalExport(disk, source, WalFixture.CLUSTER)
+                new WalExporter(disk, source, WalFixture.CLUSTER)
                         .export(after, 1, last, 32 << 10, new FileSegmentSink(disk, target));
                 hold.close();
-                WalReport copied =
-                        new WalScan(disk, target).expecting(WalFixture.CLUSTER).run();
+                WalReport copied = new WalScanner(disk, target)
+                        .expecting(WalFixture.CLUSTER)
+                        .run();
                 assertThat(copied.verdict()).isInstanceOf(WalVerdict.Whole.class);
                 assertThat(copied.firstIndex()).isEqualTo(after + 1);
                 assertThat(copied.lastIndex()).isEqualTo(last);

@@ -113,7 +113,7 @@ class WalCorruptionTest {
     void shouldSayWhereTheLogBeginsWhenTheFirstSegmentIsMissing() throws IOException {
         Map<Path, byte[]> files = log.files();
         files.remove(log.segments().get(0));
-        WalReport report = new WalScan(SmallLog.diskOf(files), SmallLog.DIRECTORY).run();
+        WalReport report = new WalScanner(SmallLog.diskOf(files), SmallLog.DIRECTORY).run();
         assertThat(report.firstIndex()).isEqualTo(10);
         assertThat(report.termBefore()).isEqualTo(1);
     }

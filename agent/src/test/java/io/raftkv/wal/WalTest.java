@@ -275,7 +275,7 @@ class WalTest {
         }
         List<Long> visited = new ArrayList<>();
         try (OpenSegments files = OpenSegments.open(disk, directory, SegmentRange.ALL)) {
-            new WalScan(disk, directory).judge(files, new WalRecordVisitor() {
+            new WalScanner(disk, directory).judge(files, new WalRecordVisitor() {
                 @Override
                 public void segment(Path file, SegmentHeader header) {
                     visited.add(header.sequence());

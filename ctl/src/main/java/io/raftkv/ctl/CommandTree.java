@@ -1,6 +1,6 @@
 package io.raftkv.ctl;
 
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.cli.ExtensionRegistry;
@@ -11,8 +11,8 @@ import io.raftkv.ctl.cli.RootCommand;
 import io.raftkv.ctl.feature.access.AccessCommand;
 import io.raftkv.ctl.feature.access.AuthCommand;
 import io.raftkv.ctl.feature.access.LoginCommand;
-import io.raftkv.ctl.feature.access.SecretChange;
-import io.raftkv.ctl.feature.access.StageChange;
+import io.raftkv.ctl.feature.access.SecretRotationOperation;
+import io.raftkv.ctl.feature.access.SecurityStageOperation;
 import io.raftkv.ctl.feature.access.TokenCommand;
 import io.raftkv.ctl.feature.access.WhoAmICommand;
 import io.raftkv.ctl.feature.audit.AuditCommand;
@@ -20,7 +20,7 @@ import io.raftkv.ctl.feature.backup.BackupCommand;
 import io.raftkv.ctl.feature.backup.BackupCreateCommand;
 import io.raftkv.ctl.feature.backup.RepoCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand;
-import io.raftkv.ctl.feature.config.ConfigApply;
+import io.raftkv.ctl.feature.config.ConfigApplyOperation;
 import io.raftkv.ctl.feature.config.ConfigCommand;
 import io.raftkv.ctl.feature.context.ContextCommand;
 import io.raftkv.ctl.feature.data.CompactCommand;
@@ -31,26 +31,26 @@ import io.raftkv.ctl.feature.kv.KvCommand;
 import io.raftkv.ctl.feature.kv.SourceStore;
 import io.raftkv.ctl.feature.lock.LockCommand;
 import io.raftkv.ctl.feature.member.ClusterCommand;
-import io.raftkv.ctl.feature.member.ClusterKind;
+import io.raftkv.ctl.feature.member.ClusterLifecycleOperation;
 import io.raftkv.ctl.feature.member.JoinCommand;
 import io.raftkv.ctl.feature.member.LeaderCommand;
+import io.raftkv.ctl.feature.member.MemberChangeOperation;
 import io.raftkv.ctl.feature.member.MemberCommand;
-import io.raftkv.ctl.feature.member.MembershipKind;
 import io.raftkv.ctl.feature.member.PromoteCommand;
 import io.raftkv.ctl.feature.member.RemoveCommand;
 import io.raftkv.ctl.feature.member.ReplaceCommand;
 import io.raftkv.ctl.feature.monitor.MonitorCommand;
 import io.raftkv.ctl.feature.node.NodeCommand;
-import io.raftkv.ctl.feature.node.RestartKind;
+import io.raftkv.ctl.feature.node.RollingRestartOperation;
 import io.raftkv.ctl.feature.operation.LeaseCommand;
 import io.raftkv.ctl.feature.operation.OpCommand;
 import io.raftkv.ctl.feature.playground.PlaygroundCommand;
 import io.raftkv.ctl.feature.playground.PlaygroundService;
 import io.raftkv.ctl.feature.report.ReportCommand;
 import io.raftkv.ctl.feature.restore.RecoverCommand;
-import io.raftkv.ctl.feature.restore.RecoverKind;
+import io.raftkv.ctl.feature.restore.RecoverOperation;
 import io.raftkv.ctl.feature.restore.RestoreCommand;
-import io.raftkv.ctl.feature.restore.RestoreKind;
+import io.raftkv.ctl.feature.restore.RestoreOperation;
 import io.raftkv.ctl.feature.runbook.RunbookCommand;
 import io.raftkv.ctl.feature.status.HealthCommand;
 import io.raftkv.ctl.feature.status.StatusCommand;
@@ -59,10 +59,10 @@ import io.raftkv.ctl.feature.status.WaitCommand;
 import io.raftkv.ctl.feature.status.WaitCondition;
 import io.raftkv.ctl.feature.support.SupportCommand;
 import io.raftkv.ctl.feature.timeline.TimelineCommand;
-import io.raftkv.ctl.feature.tls.AuthorityChange;
+import io.raftkv.ctl.feature.tls.CaRotationOperation;
 import io.raftkv.ctl.feature.tls.TlsCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand;
-import io.raftkv.ctl.feature.upgrade.UpgradeKind;
+import io.raftkv.ctl.feature.upgrade.UpgradeOperation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -88,16 +88,16 @@ final class CommandTree {
     private static final ExtensionRegistry REGISTRY = new ExtensionRegistry(
             PlaygroundService::of,
             invocation -> List.of(
-                    new RestoreKind(invocation),
-                    new RestartKind(invocation),
-                    new RecoverKind(invocation),
-                    new MembershipKind(invocation),
-                    new ClusterKind(invocation),
-                    new UpgradeKind(invocation),
-                    new AuthorityChange(invocation),
-                    new ConfigApply(invocation),
-                    new StageChange(invocation),
-                    new SecretChange(invocation)),
+                    new RestoreOperation(invocation),
+                    new RollingRestartOperation(invocation),
+                    new RecoverOperation(invocation),
+                    new MemberChangeOperation(invocation),
+                    new ClusterLifecycleOperation(invocation),
+                    new UpgradeOperation(invocation),
+                    new CaRotationOperation(invocation),
+                    new ConfigApplyOperation(invocation),
+                    new SecurityStageOperation(invocation),
+                    new SecretRotationOperation(invocation)),
             Map.of(
                     "status",
                     StatusCommand::new,
@@ -211,11 +211,11 @@ final class CommandTree {
             if (way.get(depth - 1).isEmpty() || way.get(depth - 1).contains(" ")) {
                 break;
             }
-            Optional<PreparedModel> command = PreparedModel.of(String.join(" ", way));
+            Optional<GeneratedCommandModel> command = GeneratedCommandModel.of(String.join(" ", way));
             if (command.isPresent()) {
                 RootCommand program = new RootCommand(REGISTRY, environment, console);
-                CommandLine root =
-                        new CommandLine(PreparedModel.of("").orElseThrow().build(program));
+                CommandLine root = new CommandLine(
+                        GeneratedCommandModel.of("").orElseThrow().build(program));
                 CommandLine parent = root;
                 for (String group : way.subList(0, depth - 1)) {
                     CommandLine line = new CommandLine(CommandSpec.create().interpolateVariables(false));
@@ -263,16 +263,16 @@ final class CommandTree {
     }
 
     private static CommandLine parsing(CommandLine line) {
-        line.registerConverter(Path.class, HomePath::of);
-        line.registerConverter(OutputFormat.class, new OneOf<>(OutputFormat.class));
-        line.registerConverter(CompletionScript.class, new OneOf<>(CompletionScript.class));
-        line.registerConverter(WaitCondition.class, new OneOf<>(WaitCondition.class));
-        line.registerConverter(SourceStore.class, new OneOf<>(SourceStore.class));
+        line.registerConverter(Path.class, TildeExpander::of);
+        line.registerConverter(OutputFormat.class, new EnumConverter<>(OutputFormat.class));
+        line.registerConverter(CompletionScript.class, new EnumConverter<>(CompletionScript.class));
+        line.registerConverter(WaitCondition.class, new EnumConverter<>(WaitCondition.class));
+        line.registerConverter(SourceStore.class, new EnumConverter<>(SourceStore.class));
         line.registerConverter(InitialAccess.class, InitialAccess::parse);
-        WholeNumber<Long> longs = new WholeNumber<>(Long::valueOf);
+        WholeNumberConverter<Long> longs = new WholeNumberConverter<>(Long::valueOf);
         line.registerConverter(long.class, longs);
         line.registerConverter(Long.class, longs);
-        line.registerConverter(Integer.class, new WholeNumber<>(Integer::valueOf));
+        line.registerConverter(Integer.class, new WholeNumberConverter<>(Integer::valueOf));
         line.setAllowSubcommandsAsOptionParameters(true); // a context may be called "playground"
         line.setExpandAtFiles(false); // an argument is a value, also when it starts with @
         return line;
@@ -327,7 +327,7 @@ final class CommandTree {
     }
 
     /** Reads a number and names the text that is none. */
-    record WholeNumber<N extends Number>(Function<String, N> parse) implements ITypeConverter<N> {
+    record WholeNumberConverter<N extends Number>(Function<String, N> parse) implements ITypeConverter<N> {
         @Override
         public N convert(String text) {
             try {
@@ -339,7 +339,7 @@ final class CommandTree {
     }
 
     /** Reads a word of a closed set, in any case, and names the set when the word is not in it. */
-    record OneOf<E extends Enum<E>>(Class<E> set) implements ITypeConverter<E> {
+    record EnumConverter<E extends Enum<E>>(Class<E> set) implements ITypeConverter<E> {
         @Override
         public E convert(String text) {
             return Arrays.stream(set.getEnumConstants())

@@ -4,20 +4,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.backup.BackupInvalidException;
-import io.raftkv.ctl.base.context.HomeOwner;
+import io.raftkv.ctl.base.context.HomeOwnershipRestorer;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.LocalZone;
 import io.raftkv.ctl.base.output.Palette;
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.ctl.base.output.StdoutWriteException;
+import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.base.output.VisibleText;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlVersion;
 import io.raftkv.ctl.cli.RootCommand;
-import io.raftkv.util.ProblemWords;
-import io.raftkv.util.UnreadableText;
+import io.raftkv.util.ErrorMessages;
+import io.raftkv.util.InvalidUtf8;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -91,14 +91,14 @@ public final class RaftkvCtl {
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (!arguments.isEmpty() && arguments.get(0).equals(Completion.WORD)) {
-            List<String> words = Completion.words(arguments);
-            Completion.candidates(words, environment, console).forEach(console.out()::println);
+        if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompletion.WORD)) {
+            List<String> words = ShellCompletion.words(arguments);
+            ShellCompletion.candidates(words, environment, console).forEach(console.out()::println);
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (arguments.size() == 2 && arguments.get(0).equals(Rehearsal.WORD)) {
-            return Rehearsal.run(Path.of(arguments.get(1)), console);
+        if (arguments.size() == 2 && arguments.get(0).equals(CliTrainingRun.WORD)) {
+            return CliTrainingRun.run(Path.of(arguments.get(1)), console);
         }
         RaftkvCtl program = new RaftkvCtl(ChildCommand.before(arguments), environment, console);
         try {
@@ -111,7 +111,7 @@ public final class RaftkvCtl {
     }
 
     private int execute(List<String> arguments) {
-        Optional<String> unreadable = UnreadableText.describe(arguments);
+        Optional<String> unreadable = InvalidUtf8.describe(arguments);
         if (unreadable.isPresent()) {
             return failure(new CtlException(
                     ExitCode.USAGE,
@@ -121,17 +121,18 @@ public final class RaftkvCtl {
         CommandLine line = CommandTree.toRun(arguments, environment, console);
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
-        Problems problems = new Problems(this);
+        ExceptionHandler problems = new ExceptionHandler(this);
         line.setParameterExceptionHandler(problems);
         line.setExecutionExceptionHandler(problems);
         int value = line.execute(arguments.toArray(new String[0]));
         ((RootCommand) line.getCommandSpec().userObject()).ended(value);
-        HomeOwner.settle(environment);
+        HomeOwnershipRestorer.settle(environment);
         return value;
     }
 
     /** What Picocli calls. */
-    private record Problems(RaftkvCtl program) implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    private record ExceptionHandler(RaftkvCtl program)
+            implements IParameterExceptionHandler, IExecutionExceptionHandler {
         @Override
         public int handleParseException(ParameterException problem, String[] arguments) {
             return program.usageError(problem).value();
@@ -182,7 +183,7 @@ public final class RaftkvCtl {
         }
         if (problem instanceof IOException io) {
             ExitCode code = CtlException.exitCodeOf(io);
-            errors.print(code.value(), code == ExitCode.FAILURE ? "IO" : code.name(), ProblemWords.of(io), remedy(io));
+            errors.print(code.value(), code == ExitCode.FAILURE ? "IO" : code.name(), ErrorMessages.of(io), remedy(io));
             return code.value();
         }
         errors.print(
@@ -197,7 +198,7 @@ public final class RaftkvCtl {
     }
 
     private static Optional<String> remedy(IOException problem) {
-        if (problem instanceof PlaceException place) {
+        if (problem instanceof RemoteStorageException place) {
             return place.remedy();
         }
         if (problem instanceof BackupInvalidException) {
@@ -243,7 +244,7 @@ public final class RaftkvCtl {
 
         void print(int exitStatus, String code, String message, Optional<String> remedy) {
             if (structured) {
-                err.println(VisibleText.ofMessage(json(exitStatus, code, message, remedy)));
+                err.println(TerminalEscaper.ofMessage(json(exitStatus, code, message, remedy)));
                 return;
             }
             if (quiet) {
@@ -256,7 +257,7 @@ public final class RaftkvCtl {
         }
 
         private void print(String label, String text) {
-            err.println(label + " " + VisibleText.ofMessage(text));
+            err.println(label + " " + TerminalEscaper.ofMessage(text));
         }
 
         private static String json(int exitStatus, String code, String message, Optional<String> remedy) {

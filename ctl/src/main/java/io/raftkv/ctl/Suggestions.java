@@ -1,6 +1,6 @@
 package io.raftkv.ctl;
 
-import io.raftkv.config.NearestName;
+import io.raftkv.config.NameSuggester;
 import io.raftkv.ctl.cli.Subcommands;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class Suggestions {
                 .filter(name -> !typed.isEmpty() && name.startsWith(typed))
                 .toList();
         return completions.isEmpty()
-                ? NearestName.closeTo(typed, names).stream().toList()
+                ? NameSuggester.closeTo(typed, names).stream().toList()
                 : completions;
     }
 }

@@ -2,8 +2,8 @@ package io.raftkv.ctl;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.CtlVersion;
@@ -34,7 +34,7 @@ final class VersionCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         List<Server> servers = clientOnly ? List.of() : servers(invocation);
         String java = System.getProperty("java.version");
-        Report report = Report.of("Version", new Versions(CtlVersion.text(), java, servers))
+        CommandReport report = CommandReport.of("Version", new Versions(CtlVersion.text(), java, servers))
                 .line("raftkvctl ", CtlVersion.text(), "  java ", java)
                 .name(CtlVersion.text());
         if (!servers.isEmpty()) {

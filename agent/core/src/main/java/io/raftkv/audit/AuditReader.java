@@ -21,7 +21,7 @@ public final class AuditReader {
 
     /** Takes the lines one by one. */
     @FunctionalInterface
-    public interface Sink {
+    public interface LineConsumer {
         /**
          * @param line may be incomplete, and then it is not JSON
          * @return whether the sink also wants the line before it
@@ -30,7 +30,7 @@ public final class AuditReader {
     }
 
     /** @throws IOException when a file cannot be read */
-    public static void newestFirst(AuditFiles files, Sink sink) throws IOException {
+    public static void newestFirst(AuditFiles files, LineConsumer sink) throws IOException {
         // All files are opened first, so that one that is renamed in the meantime can still be read.
         List<FileChannel> opened = new ArrayList<>();
         try {
@@ -54,8 +54,8 @@ public final class AuditReader {
     }
 
     /** @return false when the sink has enough */
-    private static boolean read(FileChannel file, Sink sink) throws IOException {
-        Backwards line = new Backwards();
+    private static boolean read(FileChannel file, LineConsumer sink) throws IOException {
+        ReverseLineBuffer line = new ReverseLineBuffer();
         for (long end = file.size(); end > 0; ) {
             int length = (int) Math.min(BLOCK_BYTES, end);
             byte[] block = new byte[length];
@@ -79,7 +79,7 @@ public final class AuditReader {
     }
 
     /** The bytes of one line, the last first. */
-    private static final class Backwards {
+    private static final class ReverseLineBuffer {
         private final ByteArrayOutputStream reversed = new ByteArrayOutputStream();
 
         void add(byte next) {
@@ -88,7 +88,7 @@ public final class AuditReader {
             }
         }
 
-        boolean giveTo(Sink sink) {
+        boolean giveTo(LineConsumer sink) {
             int size = reversed.size();
             if (size == 0 || size > LINE_BYTES_MAX) {
                 reversed.reset();

@@ -58,8 +58,9 @@ public final class ArchiveReader {
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
         try (ArchiveInputStream counted = ArchiveInputStream.open(archive);
                 InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
-                InputStream unpacked = header.isEmpty() && isBareTar(stored) ? stored : new WholeGzip(stored);
-                InputStream input = new ReadAhead(unpacked)) {
+                InputStream unpacked =
+                        header.isEmpty() && isBareTar(stored) ? stored : new StrictGzipInputStream(stored);
+                InputStream input = new ReadAheadInputStream(unpacked)) {
             TarReader tar = new TarReader(archive, input);
             for (TarEntry entry = tar.next(); entry != null; entry = tar.next()) {
                 if (entry.target().isPresent()) {
@@ -76,7 +77,8 @@ public final class ArchiveReader {
                     }
                 }
             }
-            if (header.isPresent() && stored.read() >= 0 || unpacked instanceof WholeGzip gzip && gzip.isFollowed()) {
+            if (header.isPresent() && stored.read() >= 0
+                    || unpacked instanceof StrictGzipInputStream gzip && gzip.isFollowed()) {
                 throw new BackupInvalidException(archive, "there is extra data after the end of its compressed data");
             }
             progress.progress(totalBytes, totalBytes);
@@ -107,7 +109,7 @@ public final class ArchiveReader {
     }
 
     private InputStream decrypted(InputStream bytes, Optional<EncryptionHeader> header) throws IOException {
-        return header.isPresent() ? DecryptingInput.open(archive, bytes, header.get(), key) : bytes;
+        return header.isPresent() ? DecryptingInputStream.open(archive, bytes, header.get(), key) : bytes;
     }
 
     /** The same name twice, or a file where another entry needs a directory: nobody can say which of them is right. */
@@ -135,10 +137,10 @@ public final class ArchiveReader {
     }
 
     /** Java's own reader passes over whatever follows the compressed data. */
-    private static final class WholeGzip extends GZIPInputStream {
+    private static final class StrictGzipInputStream extends GZIPInputStream {
         private static final int TRAILER_BYTES = 8;
 
-        WholeGzip(InputStream input) throws IOException {
+        StrictGzipInputStream(InputStream input) throws IOException {
             super(input, BUFFER_BYTES);
         }
 
@@ -161,33 +163,33 @@ public final class ArchiveReader {
      * Reads a source on its own thread, a little ahead of its user. So decompression and further processing use two
      * processors. An error of the source is thrown at the same place as without this class.
      */
-    static final class ReadAhead extends InputStream {
+    static final class ReadAheadInputStream extends InputStream {
         private static final int PIECES = 4;
         private static final int PIECE_BYTES = 256 << 10;
 
         private final InputStream source;
-        private final BlockingQueue<Piece> empty = new ArrayBlockingQueue<>(PIECES);
-        private final BlockingQueue<Piece> full = new ArrayBlockingQueue<>(PIECES);
+        private final BlockingQueue<Chunk> empty = new ArrayBlockingQueue<>(PIECES);
+        private final BlockingQueue<Chunk> full = new ArrayBlockingQueue<>(PIECES);
         private final Thread reader = new Thread(this::readAll, "raftkv-read-ahead");
-        private Piece current = new Piece(0);
+        private Chunk current = new Chunk(0);
 
         /** @param length -1 behind the last piece */
-        private static final class Piece {
+        private static final class Chunk {
             private final byte[] bytes;
             private int length;
             private int position;
             private Throwable failure;
 
-            Piece(int size) {
+            Chunk(int size) {
                 bytes = new byte[size];
             }
         }
 
         /** @param source belongs to this object from now on, and is closed with it */
-        ReadAhead(InputStream source) {
+        ReadAheadInputStream(InputStream source) {
             this.source = source;
             for (int i = 0; i < PIECES; i++) {
-                empty.add(new Piece(PIECE_BYTES));
+                empty.add(new Chunk(PIECE_BYTES));
             }
             reader.setDaemon(true);
             reader.start();
@@ -197,7 +199,7 @@ public final class ArchiveReader {
             try {
                 boolean more = true;
                 while (more) {
-                    Piece piece = empty.take();
+                    Chunk piece = empty.take();
                     more = fill(piece);
                     full.put(piece);
                 }
@@ -206,7 +208,7 @@ public final class ArchiveReader {
             }
         }
 
-        private boolean fill(Piece piece) {
+        private boolean fill(Chunk piece) {
             piece.position = 0;
             try {
                 piece.length = source.read(piece.bytes, 0, piece.bytes.length);

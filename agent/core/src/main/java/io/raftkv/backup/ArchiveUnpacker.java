@@ -15,7 +15,7 @@ final class ArchiveUnpacker implements ArchiveVisitor {
     private final VerifiedBackup backup;
     private final Function<BackupFileEntry, Optional<Path>> places;
     private final Map<String, BackupFileEntry> wanted = new HashMap<>();
-    private final NewFiles files;
+    private final FileTreeWriter files;
 
     /** @param places where a file goes; empty for one that is not wanted */
     ArchiveUnpacker(
@@ -26,7 +26,7 @@ final class ArchiveUnpacker implements ArchiveVisitor {
         this.key = key;
         this.backup = backup;
         this.places = places;
-        this.files = new NewFiles(disk);
+        this.files = new FileTreeWriter(disk);
         for (ArchivedFile file : backup.files()) {
             if (places.apply(file.entry()).isPresent()) {
                 wanted.put(file.pathInArchive(), file.entry());

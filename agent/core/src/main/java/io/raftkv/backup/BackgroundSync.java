@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 final class BackgroundSync {
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
-    interface Force {
+    interface SyncTask {
         void run() throws IOException;
     }
 
@@ -21,7 +21,7 @@ final class BackgroundSync {
     }
 
     /** Waits for the one before. */
-    void begin(Force force) throws IOException {
+    void begin(SyncTask force) throws IOException {
         await();
         running = CompletableFuture.runAsync(() -> {
             try {

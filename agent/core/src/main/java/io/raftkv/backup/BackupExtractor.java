@@ -88,7 +88,7 @@ public final class BackupExtractor {
 
     private VerifiedBackup unpackWhole(Path archive, long contentBytes, Path target, BackupProgress progress)
             throws IOException {
-        return fill(target, contentBytes, () -> new VerifyingUnpacking(archive, target).run(progress));
+        return fill(target, contentBytes, () -> new VerifyingUnpacker(archive, target).run(progress));
     }
 
     /**
@@ -104,8 +104,7 @@ public final class BackupExtractor {
     public void extract(RestorePoint point, Path target, Optional<UUID> newClusterId, BackupProgress progress)
             throws IOException {
         boolean asItIs = point.isWholeArchive() && newClusterId.isEmpty();
-        JoinedExtraction joined =
-                new JoinedExtraction(disk, key, point, target, newClusterId.orElse(point.clusterId()));
+        ChainExtractor joined = new ChainExtractor(disk, key, point, target, newClusterId.orElse(point.clusterId()));
         fill(target, asItIs ? point.sizeBytes() : joined.neededBytes(), () -> {
             if (asItIs) {
                 new ArchiveUnpacker(
@@ -119,11 +118,11 @@ public final class BackupExtractor {
         });
     }
 
-    private interface Filling<T> {
+    private interface Extraction<T> {
         T run() throws IOException;
     }
 
-    private <T> T fill(Path target, long contentBytes, Filling<T> filling) throws IOException {
+    private <T> T fill(Path target, long contentBytes, Extraction<T> filling) throws IOException {
         if (!disk.list(target).isEmpty()) {
             throw new DirectoryNotEmptyException(target.toString());
         }
@@ -152,16 +151,16 @@ public final class BackupExtractor {
     }
 
     /** Verifies one of our own archives while unpacking it, so that its bytes are read only once. */
-    private final class VerifyingUnpacking {
+    private final class VerifyingUnpacker {
         private final Path archive;
         private final Path target;
-        private final NewFiles files;
-        private OwnArchive own;
+        private final FileTreeWriter files;
+        private NativeArchiveVerifier own;
 
-        VerifyingUnpacking(Path archive, Path target) {
+        VerifyingUnpacker(Path archive, Path target) {
             this.archive = archive;
             this.target = target;
-            this.files = new NewFiles(disk);
+            this.files = new FileTreeWriter(disk);
         }
 
         /**
@@ -187,13 +186,13 @@ public final class BackupExtractor {
 
         private void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
             if (own == null) {
-                own = OwnArchive.begin(archive, entry, content)
+                own = NativeArchiveVerifier.begin(archive, entry, content)
                         .orElseThrow(() -> new BackupInvalidException(archive, "it does not start with its manifest"));
                 return;
             }
             own.requireExpected(entry);
             if (own.below(entry).equals(own.snapshotManifest())) {
-                OwnArchive.requireManifestSize(archive, entry);
+                NativeArchiveVerifier.requireManifestSize(archive, entry);
             }
             String sha256;
             try (OutputStream file = files.create(target.resolve(own.below(entry)))) {

@@ -57,8 +57,8 @@ public final class BackupVerifier {
     public Optional<BackupManifest> manifestOf(Path archive) throws IOException {
         List<BackupManifest> found = new ArrayList<>();
         new ArchiveReader(archive, key, BackupProgress.NONE)
-                .readFirst((entry, content) ->
-                        OwnArchive.begin(archive, entry, content).ifPresent(own -> found.add(own.manifest())));
+                .readFirst((entry, content) -> NativeArchiveVerifier.begin(archive, entry, content)
+                        .ifPresent(own -> found.add(own.manifest())));
         return found.stream().findFirst();
     }
 
@@ -73,12 +73,12 @@ public final class BackupVerifier {
 
     VerifiedBackup verify(Path target, BackupProgress progress, ArchivedLogVisitor visitor) throws IOException {
         Path archive = target.toAbsolutePath().normalize();
-        try (SeenFiles seen = new SeenFiles(disk, archive)) {
-            Pass pass = new Pass(archive, seen);
+        try (ArchiveScan seen = new ArchiveScan(disk, archive)) {
+            VerifyingVisitor pass = new VerifyingVisitor(archive, seen);
             new ArchiveReader(archive, key, progress).read(pass);
             VerifiedBackup backup = pass.own.isPresent()
                     ? conclude(pass.own.get(), seen)
-                    : new PlainArchive(disk, archive, seen).conclude();
+                    : new PlainTarVerifier(disk, archive, seen).conclude();
             Optional<String> segments = backup.segmentsInArchive();
             if (segments.isPresent()) {
                 visitor.log(backup, seen.segmentsOf(segments.get()));
@@ -87,20 +87,20 @@ public final class BackupVerifier {
         }
     }
 
-    private VerifiedBackup conclude(OwnArchive own, SeenFiles seen) throws IOException {
+    private VerifiedBackup conclude(NativeArchiveVerifier own, ArchiveScan seen) throws IOException {
         return own.conclude(disk, seen.manifests().get(own.top() + own.snapshotManifest()), seen.segmentsOf(own.top()));
     }
 
     /** The first file decides which kind of archive it is. */
-    private static final class Pass implements ArchiveVisitor {
+    private static final class VerifyingVisitor implements ArchiveVisitor {
         private final Path archive;
-        private final SeenFiles seen;
+        private final ArchiveScan seen;
         private final long plainBytesMax;
-        private Optional<OwnArchive> own = Optional.empty();
+        private Optional<NativeArchiveVerifier> own = Optional.empty();
         private boolean begun;
         private long bytes;
 
-        Pass(Path archive, SeenFiles seen) throws IOException {
+        VerifyingVisitor(Path archive, ArchiveScan seen) throws IOException {
             this.archive = archive;
             this.seen = seen;
             this.plainBytesMax = Math.max(PLAIN_BYTES, Files.size(archive) * PLAIN_RATIO_MAX);
@@ -110,7 +110,7 @@ public final class BackupVerifier {
         public void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
             if (!begun) {
                 begun = true;
-                own = OwnArchive.begin(archive, entry, content);
+                own = NativeArchiveVerifier.begin(archive, entry, content);
                 if (own.isPresent()) {
                     return;
                 }

@@ -64,7 +64,7 @@ public final class BackupWriter {
     /** The same from any source. If two runs write the same target, the later one continues and the earlier one fails. */
     public WrittenArchive write(BackupContent content, Path target, BackupProgress progress) throws IOException {
         Path archive = requireAbsent(target);
-        try (UnfinishedArchive unfinished = UnfinishedArchive.of(disk, archive)) {
+        try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
             WrittenArchive written = writeFile(content, unfinished.file(), progress);
             requireAbsent(archive);
             unfinished.publish();
@@ -82,7 +82,7 @@ public final class BackupWriter {
         InsufficientSpaceException.requireRoom(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
         try (ArchiveFile archive = ArchiveFile.create(file, key)) {
             content.writeTo(archive.content(), progress);
-            ArchiveFile.Written written = archive.finish();
+            ArchiveFile.Summary written = archive.finish();
             content.requireArrived(written.contentSha256());
             return new WrittenArchive(file, written.sizeBytes(), written.sha256());
         } catch (IOException | RuntimeException e) {
@@ -109,23 +109,23 @@ public final class BackupWriter {
          * @param sha256 of the file
          * @param contentSha256 of what was written into it: the same, unless that was encrypted
          */
-        record Written(long sizeBytes, String sha256, String contentSha256) {}
+        record Summary(long sizeBytes, String sha256, String contentSha256) {}
 
         private static final int BUFFER_BYTES = 256 << 10;
 
         private final FileChannel channel;
-        private final EarlyForce forced;
+        private final SyncingOutputStream forced;
         private final DigestOutputStream digested;
-        private final Optional<EncryptingOutput> encrypted;
+        private final Optional<EncryptingOutputStream> encrypted;
         private final DigestOutputStream content;
 
         private ArchiveFile(FileChannel channel, Optional<BackupKey> key) throws IOException {
             this.channel = channel;
-            this.forced = new EarlyForce(channel);
+            this.forced = new SyncingOutputStream(channel);
             OutputStream file = new BufferedOutputStream(forced, BUFFER_BYTES);
             this.digested = new DigestOutputStream(file, Sha256.start());
             this.encrypted =
-                    key.isPresent() ? Optional.of(new EncryptingOutput(digested, key.get())) : Optional.empty();
+                    key.isPresent() ? Optional.of(new EncryptingOutputStream(digested, key.get())) : Optional.empty();
             this.content = encrypted.isPresent() ? new DigestOutputStream(encrypted.get(), Sha256.start()) : digested;
         }
 
@@ -149,14 +149,14 @@ public final class BackupWriter {
         }
 
         /** Forces what was written. */
-        Written finish() throws IOException {
+        Summary finish() throws IOException {
             if (encrypted.isPresent()) {
                 encrypted.get().finish();
             }
             digested.flush();
             forced.finish();
             String sha256 = digestOf(digested);
-            return new Written(channel.size(), sha256, encrypted.isPresent() ? digestOf(content) : sha256);
+            return new Summary(channel.size(), sha256, encrypted.isPresent() ? digestOf(content) : sha256);
         }
 
         private static String digestOf(DigestOutputStream stream) {
@@ -170,7 +170,7 @@ public final class BackupWriter {
     }
 
     /** A file that is forced to disk in parts while more data arrives, so that the last force has little to do. */
-    static final class EarlyForce extends OutputStream {
+    static final class SyncingOutputStream extends OutputStream {
         private static final long STRIDE_BYTES = 16L << 20;
 
         private final FileChannel channel;
@@ -178,7 +178,7 @@ public final class BackupWriter {
         private final BackgroundSync forcing = new BackgroundSync();
         private long unforcedBytes;
 
-        EarlyForce(FileChannel channel) {
+        SyncingOutputStream(FileChannel channel) {
             this.channel = channel;
             this.file = Channels.newOutputStream(channel);
         }

@@ -5,7 +5,7 @@ import io.raftkv.disk.Disk;
 import io.raftkv.util.Sha256;
 import io.raftkv.wal.ExportedLog;
 import io.raftkv.wal.SegmentSink;
-import io.raftkv.wal.WalExport;
+import io.raftkv.wal.WalExporter;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class PreparedBackup implements BackupContent {
         ArchivedState end = source.end().index() > base.position().index()
                 ? source.end()
                 : base.state().orElse(source.end());
-        DigestedSegments segments = new DigestedSegments();
+        SegmentDigester segments = new SegmentDigester();
         ExportedLog log = export(disk, source, base.clusterId(), base.position(), segments);
         if (continues && log.epoch() > base.epoch()) {
             throw new BackupInvalidException(source.walDirectory(), "its log continues in epoch " + log.epoch());
@@ -91,7 +91,7 @@ public final class PreparedBackup implements BackupContent {
                     "it ends with entry " + source.end().index() + ", but " + parent.parent() + " ends with "
                             + parent.last().index());
         }
-        long epoch = new WalExport(disk, source.walDirectory(), parent.clusterId())
+        long epoch = new WalExporter(disk, source.walDirectory(), parent.clusterId())
                 .requireEntry(parent.last().index(), parent.last().term());
         if (epoch != parent.epoch()) {
             throw new BackupInvalidException(
@@ -103,7 +103,7 @@ public final class PreparedBackup implements BackupContent {
 
     private static ExportedLog export(
             Disk disk, BackupSource source, UUID clusterId, LogPosition after, SegmentSink target) throws IOException {
-        return new WalExport(disk, source.walDirectory(), clusterId)
+        return new WalExporter(disk, source.walDirectory(), clusterId)
                 .export(after.index(), after.term(), source.end().index(), SEGMENT_BYTES, target);
     }
 
@@ -129,7 +129,7 @@ public final class PreparedBackup implements BackupContent {
      */
     @Override
     public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
-        ArchiveTar tar = new ArchiveTar(target, name(), created, manifest.sizeBytes(), progress);
+        TarWriter tar = new TarWriter(target, name(), created, manifest.sizeBytes(), progress);
         tar.manifest(BackupManifestCodec.encode(manifest));
         List<BackupFileEntry> segments = new ArrayList<>();
         for (BackupFileEntry file : manifest.files()) {
@@ -139,7 +139,7 @@ public final class PreparedBackup implements BackupContent {
                 tar.add(file, snapshot().resolve(Path.of(file.path()).getFileName()));
             }
         }
-        ArchivedSegments archived = new ArchivedSegments(tar, segments.iterator());
+        SegmentArchiver archived = new SegmentArchiver(tar, segments.iterator());
         export(disk, source, manifest.clusterId(), manifest.follows(), archived);
         archived.requireAll();
         tar.finish();
@@ -150,7 +150,7 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /** The first pass: sizes and digests. */
-    private static final class DigestedSegments implements SegmentSink {
+    private static final class SegmentDigester implements SegmentSink {
         private final List<BackupFileEntry> entries = new ArrayList<>();
         private String name;
         private Sha256 digest;
@@ -176,11 +176,11 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /** The second pass: writes into the archive; every segment must be the same as in the first pass. */
-    private final class ArchivedSegments implements SegmentSink {
-        private final ArchiveTar tar;
+    private final class SegmentArchiver implements SegmentSink {
+        private final TarWriter tar;
         private final Iterator<BackupFileEntry> expected;
 
-        ArchivedSegments(ArchiveTar tar, Iterator<BackupFileEntry> expected) {
+        SegmentArchiver(TarWriter tar, Iterator<BackupFileEntry> expected) {
             this.tar = tar;
             this.expected = expected;
         }
@@ -216,14 +216,14 @@ public final class PreparedBackup implements BackupContent {
     }
 
     /** The bytes of one archive, in order. Every file is compared with its entry in the manifest. */
-    static final class ArchiveTar {
+    static final class TarWriter {
         private static final int BUFFER_BYTES = 256 << 10;
         private static final int LEVEL_STORED = 0;
         private static final int LEVEL_FAST = 1;
         /** Two blocks of zeros. */
         private static final int END_MARK_BYTES = 2 * TarHeader.BLOCK_BYTES;
 
-        private final GzipMembers compressed;
+        private final MultiMemberGzipStream compressed;
         /** Headers are too small for deflate, so they are collected; flushed before the level changes. */
         private final OutputStream tar;
 
@@ -240,8 +240,8 @@ public final class PreparedBackup implements BackupContent {
         private long entryBytes;
 
         /** @param totalBytes of all files, for the progress */
-        ArchiveTar(OutputStream target, String top, Instant created, long totalBytes, BackupProgress progress) {
-            this.compressed = new GzipMembers(target);
+        TarWriter(OutputStream target, String top, Instant created, long totalBytes, BackupProgress progress) {
+            this.compressed = new MultiMemberGzipStream(target);
             this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
             this.top = top;
             this.created = created;
@@ -333,13 +333,13 @@ public final class PreparedBackup implements BackupContent {
      * A gzip stream whose level may change: RFC 1952 (section 2.2) lets a file be a series of members, and every gzip
      * decompressor reads them as one.
      */
-    static final class GzipMembers extends OutputStream {
+    static final class MultiMemberGzipStream extends OutputStream {
         private static final int BUFFER_BYTES = 64 << 10;
 
         private final OutputStream target;
         private Member member;
 
-        GzipMembers(OutputStream target) {
+        MultiMemberGzipStream(OutputStream target) {
             this.target = target;
         }
 
@@ -349,7 +349,7 @@ public final class PreparedBackup implements BackupContent {
                 return;
             }
             finish();
-            member = new Member(new Unclosed(target), level);
+            member = new Member(new NonClosingStream(target), level);
         }
 
         void finish() throws IOException {
@@ -386,8 +386,8 @@ public final class PreparedBackup implements BackupContent {
         }
 
         /** Closing a member frees its deflater; the file goes on. */
-        private static final class Unclosed extends FilterOutputStream {
-            Unclosed(OutputStream target) {
+        private static final class NonClosingStream extends FilterOutputStream {
+            NonClosingStream(OutputStream target) {
                 super(target);
             }
 

@@ -4,7 +4,7 @@ import io.raftkv.command.LogPosition;
 import io.raftkv.disk.Disk;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.wal.WalEntry;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class RestorePointSearch {
                 chain.add(backup);
             }
             verified.add(backup);
-            Optional<EntrySearch.Found> found = search.found(backup);
+            Optional<EntrySearch.Match> found = search.found(backup);
             if (found.isPresent()) {
                 if (verified.size() > 1 && found.get().position().equals(backup.follows())) {
                     verified.remove(backup); // it only showed that nothing comes between
@@ -80,12 +80,12 @@ public final class RestorePointSearch {
      */
     static final class EntrySearch implements ArchivedLogVisitor {
         /** @param stampMillis leader's time at that entry; entries without a stamp have that of the one before */
-        record Found(LogPosition position, long stampMillis) {}
+        record Match(LogPosition position, long stampMillis) {}
 
         private final Disk disk;
         private final RestoreTarget target;
         private final long stampBefore;
-        private Found last;
+        private Match last;
         private boolean beyond;
 
         /** @param stampBefore leader's time at the end of the archive that this one continues; 0 for the first */
@@ -96,10 +96,10 @@ public final class RestorePointSearch {
         }
 
         /** Empty if the target is outside, or after the end. Then the next archive may have it. */
-        Optional<Found> found(VerifiedBackup backup) {
+        Optional<Match> found(VerifiedBackup backup) {
             if (target instanceof RestoreTarget.AtIndex at) {
-                Found start = start(backup);
-                Found end = new Found(backup.last(), Math.max(start.stampMillis(), backup.lastStampMillis()));
+                Match start = start(backup);
+                Match end = new Match(backup.last(), Math.max(start.stampMillis(), backup.lastStampMillis()));
                 if (at.wanted() == start.position().index()) {
                     return Optional.of(start);
                 }
@@ -110,20 +110,20 @@ public final class RestorePointSearch {
             return Optional.ofNullable(last);
         }
 
-        private Found start(VerifiedBackup backup) {
-            return new Found(
+        private Match start(VerifiedBackup backup) {
+            return new Match(
                     backup.follows(),
                     backup.snapshot().map(SnapshotManifest::stampMillis).orElse(stampBefore));
         }
 
         @Override
         public void log(VerifiedBackup backup, Path log) throws IOException {
-            Found start = start(backup);
+            Match start = start(backup);
             boolean inside = !target.isPassedBy(start.position().index(), start.stampMillis())
                     && target.isPassedBy(backup.last().index(), backup.lastStampMillis());
             if (inside) {
                 last = start;
-                new WalScan(disk, log).upTo(backup.last().index()).run((entry, file, offset, length) -> look(entry));
+                new WalScanner(disk, log).upTo(backup.last().index()).run((entry, file, offset, length) -> look(entry));
             }
         }
 
@@ -135,7 +135,7 @@ public final class RestorePointSearch {
             if (target.isPassedBy(entry.index(), stampMillis)) {
                 beyond = true;
             } else {
-                last = new Found(new LogPosition(entry.term(), entry.index()), stampMillis);
+                last = new Match(new LogPosition(entry.term(), entry.index()), stampMillis);
             }
         }
     }

@@ -71,7 +71,7 @@ public record VerifiedBackup(
     Optional<String> segmentsInArchive() {
         return files.stream()
                 .filter(file -> file.entry().isSegment())
-                .map(file -> SeenFiles.parent(file.pathInArchive()))
+                .map(file -> ArchiveScan.parent(file.pathInArchive()))
                 .findFirst();
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 public sealed interface Command {
 
     /** Calls the case of {@code cases} that fits: a new command compiles only when every reader handles it. */
-    <R> R accept(Cases<R> cases);
+    <R> R accept(Visitor<R> cases);
 
     /** Whether it is about keys that end or about sessions, which version 1 of the format cannot say. */
     default boolean isTimed() {
@@ -15,7 +15,7 @@ public sealed interface Command {
     }
 
     /** One branch per command. */
-    interface Cases<R> {
+    interface Visitor<R> {
         R write(Write write);
 
         R openEpoch(OpenEpoch openEpoch);
@@ -31,12 +31,12 @@ public sealed interface Command {
      * Changes some keys of one space: all of the mutations, in order, if every condition holds, else none. A single
      * put is a write of one mutation; compare-and-set is a write with a condition; a batch is a write of many.
      */
-    record Write(Space space, List<Condition> conditions, List<Mutation> mutations) implements Command {
+    record Write(KeyNamespace space, List<Condition> conditions, List<Mutation> mutations) implements Command {
         public Write {
             conditions = List.copyOf(conditions);
             mutations = List.copyOf(mutations);
             Check.argument(!mutations.isEmpty() || !conditions.isEmpty(), "a write needs a mutation or a condition");
-            Check.argument(space == Space.DATA || !Mutation.areTimed(mutations), "only client keys can expire");
+            Check.argument(space == KeyNamespace.DATA || !Mutation.areTimed(mutations), "only client keys can expire");
         }
 
         @Override
@@ -45,7 +45,7 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) {
+        public <R> R accept(Visitor<R> cases) {
             return cases.write(this);
         }
     }
@@ -75,7 +75,7 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) {
+        public <R> R accept(Visitor<R> cases) {
             return cases.openEpoch(this);
         }
 
@@ -101,7 +101,7 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) {
+        public <R> R accept(Visitor<R> cases) {
             return cases.openSession(this);
         }
     }
@@ -121,7 +121,7 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) {
+        public <R> R accept(Visitor<R> cases) {
             return cases.endSession(this);
         }
     }
@@ -136,7 +136,7 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) {
+        public <R> R accept(Visitor<R> cases) {
             return cases.expire(this);
         }
     }

@@ -61,7 +61,7 @@ public final class CommandCodec {
 
     /** @throws CommandFormatException unless {@code encoded} is exactly one group of a known version */
     public static CommandGroup decode(byte[] encoded) {
-        return new CommandReader(encoded).group();
+        return new CommandDecoder(encoded).group();
     }
 
     /**
@@ -88,14 +88,14 @@ public final class CommandCodec {
     /**
      * Reads one encoded group, trusting no number in it: nothing is allocated that the bytes at hand could not fill.
      */
-    static final class CommandReader {
+    static final class CommandDecoder {
         // The smallest encodings there are: a length larger than what fits is a lie.
         private static final int COMMAND_BYTES_MIN = 1 + Integer.BYTES;
         private static final int KEYED_BYTES_MIN = 1 + Integer.BYTES;
 
         private final ByteBuffer source;
 
-        CommandReader(byte[] encoded) {
+        CommandDecoder(byte[] encoded) {
             CommandCodec.checkHeader(encoded);
             this.source = ByteBuffer.wrap(encoded);
             source.position(1);
@@ -144,7 +144,7 @@ public final class CommandCodec {
         }
 
         private Command write() {
-            Space space = Space.ofCode(source.get());
+            KeyNamespace space = KeyNamespace.ofCode(source.get());
             int conditionCount = count(KEYED_BYTES_MIN);
             List<Condition> conditions = new ArrayList<>(conditionCount);
             for (int i = 0; i < conditionCount; i++) {
@@ -173,9 +173,9 @@ public final class CommandCodec {
                 case CommandCodec.MUTATION_PUT -> new Mutation.Put(bytes(), bytes());
                 case CommandCodec.MUTATION_DELETE -> new Mutation.Delete(bytes());
                 case CommandCodec.MUTATION_PUT_WITH_TTL ->
-                    new Mutation.Put(bytes(), bytes(), new Lifetime.Ttl(source.getLong()));
+                    new Mutation.Put(bytes(), bytes(), new ExpiryPolicy.Ttl(source.getLong()));
                 case CommandCodec.MUTATION_PUT_IN_SESSION ->
-                    new Mutation.Put(bytes(), bytes(), new Lifetime.Session(source.getLong()));
+                    new Mutation.Put(bytes(), bytes(), new ExpiryPolicy.Session(source.getLong()));
                 default -> throw unknown("mutation", kind);
             };
         }
@@ -201,7 +201,7 @@ public final class CommandCodec {
     }
 
     /** Writes commands behind each other into a buffer that {@link CommandSize} has measured. */
-    static final class CommandEncoder implements Command.Cases<Void> {
+    static final class CommandEncoder implements Command.Visitor<Void> {
         private final ByteBuffer target;
 
         CommandEncoder(ByteBuffer target) {
@@ -267,9 +267,9 @@ public final class CommandCodec {
         }
 
         private void put(Mutation.Put put) {
-            if (put.lifetime() instanceof Lifetime.Ttl ttl) {
+            if (put.lifetime() instanceof ExpiryPolicy.Ttl ttl) {
                 put(CommandCodec.MUTATION_PUT_WITH_TTL, put).putLong(ttl.millis());
-            } else if (put.lifetime() instanceof Lifetime.Session session) {
+            } else if (put.lifetime() instanceof ExpiryPolicy.Session session) {
                 put(CommandCodec.MUTATION_PUT_IN_SESSION, put).putLong(session.id());
             } else {
                 put(CommandCodec.MUTATION_PUT, put);
@@ -290,7 +290,7 @@ public final class CommandCodec {
     }
 
     /** Counts the encoded bytes of a command; mirrors {@link CommandEncoder}. */
-    static final class CommandSize implements Command.Cases<Integer> {
+    static final class CommandSize implements Command.Visitor<Integer> {
         static final CommandSize INSTANCE = new CommandSize();
 
         private static final int COUNT_BYTES = Integer.BYTES;

@@ -22,7 +22,7 @@ public sealed interface Mutation {
      *
      * @param lifetime {@code null} for a key that stays, whatever its earlier value was meant to do
      */
-    record Put(Bytes key, Bytes value, Lifetime lifetime) implements Mutation {
+    record Put(Bytes key, Bytes value, ExpiryPolicy lifetime) implements Mutation {
         public Put {
             Check.argument(!key.isEmpty(), "a key must not be empty");
         }

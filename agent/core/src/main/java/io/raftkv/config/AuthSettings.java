@@ -124,7 +124,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
     private Optional<Secret> secret(ConfigKey<Secret> key) {
         Optional<Secret> secret = settings.optional(key);
         String text = secret.map(Secret::value).orElse("");
-        if (!Values.bare(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
+        if (!ValueParsers.bare(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
             warnings.add(key.name()
                     + ": the quotes, whitespace or byte order mark around the value are part of the secret, as"
                     + " they were in version 1.0.0. If you remove them, do so on all nodes, because members must"

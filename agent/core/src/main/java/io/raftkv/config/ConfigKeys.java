@@ -1,11 +1,11 @@
 package io.raftkv.config;
 
-import static io.raftkv.config.Values.count;
-import static io.raftkv.config.Values.duration;
-import static io.raftkv.config.Values.number;
-import static io.raftkv.config.Values.oneOf;
-import static io.raftkv.config.Values.secret;
-import static io.raftkv.config.Values.size;
+import static io.raftkv.config.ValueParsers.count;
+import static io.raftkv.config.ValueParsers.duration;
+import static io.raftkv.config.ValueParsers.number;
+import static io.raftkv.config.ValueParsers.oneOf;
+import static io.raftkv.config.ValueParsers.secret;
+import static io.raftkv.config.ValueParsers.size;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class ConfigKeys {
     private static final Duration YEAR = Duration.ofDays(365);
 
     static final ConfigKey<ListenAddress> HTTP_ADDR =
-            key("server.http_addr", ":8080", Values::listenAddress, "listen address of the HTTP API");
+            key("server.http_addr", ":8080", ValueParsers::listenAddress, "listen address of the HTTP API");
     static final ConfigKey<String> ADVERTISE_HTTP = derived(
             "server.advertise_http",
             "from `http_addr` and `raft.advertise_addr`",
@@ -52,7 +52,7 @@ final class ConfigKeys {
     static final ConfigKey<Path> DATA_DIR = key(
             "storage.data_dir",
             "/var/lib/raftkv",
-            Values::path,
+            ValueParsers::path,
             "directory for all data; only one agent can use it at a time");
     static final ConfigKey<Long> SNAPSHOT_EVERY = key(
             "storage.snapshot_every",
@@ -78,7 +78,7 @@ final class ConfigKeys {
     static final ConfigKey<Boolean> BATCH_ENABLED = key(
             "wal.batch_enabled",
             "true",
-            Values::bool,
+            ValueParsers::bool,
             "sync concurrent writes to disk together, as one [group commit](#group-commit)");
     static final ConfigKey<Integer> BATCH_SIZE =
             key("wal.batch_size", "100", number(1, 100_000), "maximum number of writes in one group commit");
@@ -92,7 +92,7 @@ final class ConfigKeys {
     static final ConfigKey<Long> SEGMENT_SIZE =
             key("wal.segment_size", "64MiB", size(64 * KIB, 1024 * MIB), "size of a WAL segment (`*.wal` file)");
     static final ConfigKey<Boolean> COMPACTION_ENABLED =
-            key("wal.compaction_enabled", "true", Values::bool, "delete WAL segments that a snapshot covers");
+            key("wal.compaction_enabled", "true", ValueParsers::bool, "delete WAL segments that a snapshot covers");
     static final ConfigKey<Long> COMPACTION_MARGIN = key(
             "wal.compaction_margin",
             "100",
@@ -100,7 +100,7 @@ final class ConfigKeys {
             "number of log entries before the newest snapshot that [WAL compaction](#wal-retention) keeps");
 
     static final ConfigKey<Boolean> CACHE_ENABLED =
-            key("cache.enabled", "true", Values::bool, "cache values in memory after they are read");
+            key("cache.enabled", "true", ValueParsers::bool, "cache values in memory after they are read");
     static final ConfigKey<Long> CACHE_MAX_SIZE = key(
             "cache.max_size",
             "10000",
@@ -117,19 +117,19 @@ final class ConfigKeys {
     static final ConfigKey<Boolean> RAFT_ENABLED = key(
             "raft.enabled",
             "false",
-            Values::bool,
+            ValueParsers::bool,
             "enable replication; if false, the node runs standalone and opens no Raft port");
     static final ConfigKey<String> NODE_ID = derived(
             "raft.node_id",
             "host name",
-            Values::nodeId,
+            ValueParsers::nodeId,
             "this node's ID; must be unique in the cluster and must never change");
     static final ConfigKey<ListenAddress> RAFT_ADDR =
-            key("raft.raft_addr", ":7000", Values::listenAddress, "listen address for Raft traffic");
+            key("raft.raft_addr", ":7000", ValueParsers::listenAddress, "listen address for Raft traffic");
     static final ConfigKey<ListenAddress> ADVERTISE_ADDR = derived(
             "raft.advertise_addr",
             "`raft_addr` as written, or `<host name>:7000`",
-            Values::listenAddress,
+            ValueParsers::listenAddress,
             "`host:port` that identifies this node to other members; addresses are compared as text,"
                     + " without DNS resolution");
     static final ConfigKey<String> JOIN_ADDR = derived(
@@ -141,7 +141,7 @@ final class ConfigKeys {
     static final ConfigKey<Boolean> BOOTSTRAP = key(
             "raft.bootstrap",
             "false",
-            Values::bool,
+            ValueParsers::bool,
             "bootstrap a new cluster if the data directory has no `raft/`; set it on exactly one node");
     static final ConfigKey<Long> SNAPSHOT_BANDWIDTH = key(
             "raft.snapshot_bandwidth",
@@ -156,27 +156,30 @@ final class ConfigKeys {
                     + " [election timeout](#election-timeout)");
 
     static final ConfigKey<Boolean> RAFT_TLS_ENABLED =
-            key("raft.tls.enabled", "false", Values::bool, "mutual TLS between members");
+            key("raft.tls.enabled", "false", ValueParsers::bool, "mutual TLS between members");
     static final ConfigKey<Path> RAFT_TLS_CERTIFICATE = derived(
             "raft.tls.certificate",
             "none",
-            Values::path,
+            ValueParsers::path,
             "PEM file: this node's certificate and its intermediates, in any order");
     static final ConfigKey<Path> RAFT_TLS_KEY =
-            derived("raft.tls.key", "none", Values::path, "PEM file: private key, not encrypted");
+            derived("raft.tls.key", "none", ValueParsers::path, "PEM file: private key, not encrypted");
     static final ConfigKey<Path> RAFT_TLS_CA = derived(
             "raft.tls.ca",
             "none",
-            Values::path,
+            ValueParsers::path,
             "PEM file: the CAs that sign [member certificates](#member-certificates), and no other"
                     + " certificates unless `raft.tls.peer_name` is set");
     static final ConfigKey<String> RAFT_TLS_PEER_NAME = derived(
             "raft.tls.peer_name",
             "none",
-            Values::dnsName,
+            ValueParsers::dnsName,
             "DNS name that identifies a certificate as a [member certificate](#member-certificates)");
-    static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH =
-            key("raft.tls.client_auth", "true", Values::bool, "members must present a certificate; cannot be disabled");
+    static final ConfigKey<Boolean> RAFT_TLS_CLIENT_AUTH = key(
+            "raft.tls.client_auth",
+            "true",
+            ValueParsers::bool,
+            "members must present a certificate; cannot be disabled");
     static final ConfigKey<String> RAFT_TLS_PLAIN = key(
             "raft.tls.plain",
             "refused",
@@ -185,7 +188,7 @@ final class ConfigKeys {
                     + " only), or `used` (incoming and outgoing)");
 
     static final ConfigKey<Boolean> AUTH_ENABLED =
-            key("auth.enabled", "false", Values::bool, "require a token on every route that is not public");
+            key("auth.enabled", "false", ValueParsers::bool, "require a token on every route that is not public");
     static final ConfigKey<String> AUTH_ANONYMOUS = key(
             "auth.anonymous",
             "none",
@@ -220,24 +223,27 @@ final class ConfigKeys {
             secret(CLUSTER_TOKEN_BYTES_MIN),
             "second cluster token that this node accepts during a rotation but never sends");
     static final ConfigKey<Boolean> PUBLIC_STATS =
-            key("auth.public_stats", "true", Values::bool, "serve `/stats` without authentication");
+            key("auth.public_stats", "true", ValueParsers::bool, "serve `/stats` without authentication");
 
     static final ConfigKey<Boolean> PUBLIC_METRICS =
-            key("auth.public_metrics", "true", Values::bool, "serve `/metrics` without authentication");
+            key("auth.public_metrics", "true", ValueParsers::bool, "serve `/metrics` without authentication");
 
     static final ConfigKey<Boolean> TLS_ENABLED =
-            key("tls.enabled", "false", Values::bool, "HTTPS instead of HTTP, TLS 1.2 or later");
+            key("tls.enabled", "false", ValueParsers::bool, "HTTPS instead of HTTP, TLS 1.2 or later");
     static final ConfigKey<Path> TLS_CERTIFICATE = derived(
             "tls.certificate",
             "none",
-            Values::path,
+            ValueParsers::path,
             "PEM file: this node's certificate and its intermediates, in any order");
     static final ConfigKey<Path> TLS_KEY =
-            derived("tls.key", "none", Values::path, "PEM file: private key, not encrypted");
+            derived("tls.key", "none", ValueParsers::path, "PEM file: private key, not encrypted");
     static final ConfigKey<Path> TLS_CA = derived(
-            "tls.ca", "none", Values::path, "PEM file: CAs that this node trusts, for other nodes and for clients");
-    static final ConfigKey<Boolean> TLS_CLIENT_AUTH =
-            key("tls.client_auth", "false", Values::bool, "clients must present a certificate signed by `tls.ca`");
+            "tls.ca",
+            "none",
+            ValueParsers::path,
+            "PEM file: CAs that this node trusts, for other nodes and for clients");
+    static final ConfigKey<Boolean> TLS_CLIENT_AUTH = key(
+            "tls.client_auth", "false", ValueParsers::bool, "clients must present a certificate signed by `tls.ca`");
     static final ConfigKey<String> TLS_PLAIN = key(
             "tls.plain",
             "refused",
@@ -301,15 +307,21 @@ final class ConfigKeys {
             "100ms",
             duration(Duration.ZERO, Duration.ofHours(1)),
             "reads and writes slower than this are logged with a timing breakdown");
-    static final ConfigKey<Boolean> LOG_ACCESS =
-            key("log.access", "false", Values::bool, "log one JSON line per request, without keys, values or secrets");
+    static final ConfigKey<Boolean> LOG_ACCESS = key(
+            "log.access",
+            "false",
+            ValueParsers::bool,
+            "log one JSON line per request, without keys, values or secrets");
 
     static final ConfigKey<Boolean> AUDIT_ENABLED = key(
-            "audit.enabled", "true", Values::bool, "write an audit log, with one JSON line per administrative action");
+            "audit.enabled",
+            "true",
+            ValueParsers::bool,
+            "write an audit log, with one JSON line per administrative action");
     static final ConfigKey<Path> AUDIT_DIR = derived(
             "audit.dir",
             "`audit` in `storage.data_dir`",
-            Values::path,
+            ValueParsers::path,
             "audit log directory; place it outside the data directory to keep the log across a restore");
     static final ConfigKey<Long> AUDIT_MAX_SIZE =
             key("audit.max_size", "10MiB", size(64 * KIB, 1024 * MIB), "maximum size of one audit file");

@@ -18,9 +18,9 @@ public final class ConfigLoader {
     private static final String AUTO = "auto";
     private static final long AUTO_MEMORY_BYTES_MAX = 2L << 30;
     private static final long MEMORY_BYTES_MIN = 128L << 20;
-    private static final ValueParser<Long> MEMORY_SIZE = Values.size(MEMORY_BYTES_MIN, 1L << 40);
+    private static final ValueParser<Long> MEMORY_SIZE = ValueParsers.size(MEMORY_BYTES_MIN, 1L << 40);
 
-    private final Host host;
+    private final HostInfo host;
     private final List<ConfigProblem> problems = new ArrayList<>();
     /** What earlier versions took in another way than it was meant. */
     private final List<ConfigProblem> doubts = new ArrayList<>();
@@ -28,7 +28,7 @@ public final class ConfigLoader {
     private final List<String> warnings = new ArrayList<>();
     private Settings settings;
 
-    private ConfigLoader(Host host) {
+    private ConfigLoader(HostInfo host) {
         this.host = host;
     }
 
@@ -45,7 +45,7 @@ public final class ConfigLoader {
         return new ConfigLoader(new LocalHostInfo()).loaded(sources, true);
     }
 
-    static LoadedConfig load(ConfigSources sources, Host host) throws InvalidConfigException {
+    static LoadedConfig load(ConfigSources sources, HostInfo host) throws InvalidConfigException {
         return new ConfigLoader(host).loaded(sources, false);
     }
 
@@ -112,7 +112,7 @@ public final class ConfigLoader {
             RawSetting setting = byKey.get(key.name());
             if (setting != null && (key.isSize() || key == MEMORY)) {
                 setting.values().stream()
-                        .flatMap(size -> Values.twoMeanings(size).stream())
+                        .flatMap(size -> ValueParsers.twoMeanings(size).stream())
                         .forEach(words -> doubts.add(new ConfigProblem(setting.origin(), key.name(), words)));
             }
         }
@@ -131,14 +131,14 @@ public final class ConfigLoader {
             if (names.contains(key)) {
                 set.put(key, RawSetting.of(value, SettingSource.FLAG, FLAGS));
             } else {
-                problems.add(new ConfigProblem(FLAGS, key, "unknown key; nearest: " + NearestName.to(key, names)));
+                problems.add(new ConfigProblem(FLAGS, key, "unknown key; nearest: " + NameSuggester.to(key, names)));
             }
         });
         return set;
     }
 
     private AgentConfig config() {
-        Addresses addresses = new Addresses(settings, host, warnings);
+        AddressResolver addresses = new AddressResolver(settings, host, warnings);
         TlsConfig tls = TlsSettings.HTTP.read(settings);
         String scheme = tls.scheme();
         ListenAddress httpAddr = addresses.listen(HTTP_ADDR);
@@ -211,7 +211,7 @@ public final class ConfigLoader {
         }
     }
 
-    private RaftConfig raft(Addresses addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
+    private RaftConfig raft(AddressResolver addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
         String nodeId = settings.optional(NODE_ID).orElseGet(this::hostAsNodeId);
         ListenAddress listen = addresses.listen(RAFT_ADDR);
         String advertised = addresses.advertisedRaft();
@@ -248,7 +248,7 @@ public final class ConfigLoader {
             return "unreadable";
         }
         try {
-            return Values.nodeId(host.name());
+            return ValueParsers.nodeId(host.name());
         } catch (IllegalArgumentException e) {
             settings.problem(NODE_ID, "not set, and the host name cannot be used instead: " + e.getMessage());
             return "unnamed";

@@ -43,7 +43,7 @@ public final class EnvironmentFile {
         for (String line : lines) {
             int equals = line.indexOf('=');
             if (equals > 0 && !line.strip().startsWith("#") && !line.strip().startsWith(";")) {
-                variables.put(line.substring(0, equals).strip(), Values.bare(line.substring(equals + 1)));
+                variables.put(line.substring(0, equals).strip(), ValueParsers.bare(line.substring(equals + 1)));
             }
         }
     }

@@ -2,7 +2,7 @@ package io.raftkv.config;
 
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ final class EnvironmentSettings {
                 ConfigKeys.all().stream().collect(Collectors.toMap(ConfigKey::environmentName, Function.identity()));
         Map<String, RawSetting> settings = new HashMap<>();
         new TreeMap<>(environment).forEach((variable, written) -> {
-            String value = Values.bare(written);
+            String value = ValueParsers.bare(written);
             if (value.isEmpty() || !ConfigKey.looksLikeEnvironmentName(variable)) {
                 if (!value.isEmpty()) {
                     meant(variable, byVariable.keySet())
@@ -48,7 +48,7 @@ final class EnvironmentSettings {
             }
             ConfigKey<?> key = byVariable.get(variable);
             if (key == null) {
-                String nearest = NearestName.to(
+                String nearest = NameSuggester.to(
                         ConfigKey.nameOfVariable(variable),
                         ConfigKeys.all().stream().map(ConfigKey::name).toList());
                 problems.add(new ConfigProblem(
@@ -64,7 +64,7 @@ final class EnvironmentSettings {
         });
         readSecret(environment, settings, problems, doubts);
         String also = environment.getOrDefault(JWT_SECRET_ALSO, "");
-        if (!Values.bare(also).isEmpty()) {
+        if (!ValueParsers.bare(also).isEmpty()) {
             settings.put(
                     ConfigKeys.JWT_SECRET_ALSO.name(), RawSetting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
         }
@@ -78,8 +78,8 @@ final class EnvironmentSettings {
             List<ConfigProblem> doubts) {
         String key = ConfigKeys.JWT_SECRET.name();
         String value = environment.getOrDefault(JWT_SECRET, "");
-        String file = Values.bare(environment.getOrDefault(JWT_SECRET_FILE, ""));
-        if (Values.bare(value).isEmpty()) {
+        String file = ValueParsers.bare(environment.getOrDefault(JWT_SECRET_FILE, ""));
+        if (ValueParsers.bare(value).isEmpty()) {
             value = "";
         }
         if (!value.isEmpty() && !file.isEmpty()) {
@@ -133,7 +133,7 @@ final class EnvironmentSettings {
                     .toString()
                     .stripTrailing();
         } catch (CharacterCodingException e) {
-            return Values.bare(TextFile.decode(file.toString(), bytes));
+            return ValueParsers.bare(TextFile.decode(file.toString(), bytes));
         }
     }
 
@@ -141,7 +141,7 @@ final class EnvironmentSettings {
     private static String unreadable(String file, Exception failure) {
         int slash = file.lastIndexOf('/');
         if (new File(file).exists() || (slash > 0 && new File(file.substring(0, slash)).isDirectory())) {
-            return "cannot read " + file + ": " + ProblemWords.reason(failure);
+            return "cannot read " + file + ": " + ErrorMessages.reason(failure);
         }
         return "cannot read the file: the path is not accessible, and is not shown because it may be the secret itself;"
                 + " to pass the secret directly, use " + JWT_SECRET;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The machine that this runs on. */
-final class LocalHostInfo implements Host {
+final class LocalHostInfo implements HostInfo {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     @Override

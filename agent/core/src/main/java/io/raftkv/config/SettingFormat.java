@@ -16,14 +16,15 @@ final class SettingFormat {
         if (key == ConfigKeys.MEMORY) {
             return written.equals(AUTO)
                     ? AUTO
-                    : Values.shownSize(Values.size(0, Long.MAX_VALUE).parse(written));
+                    : ValueParsers.shownSize(
+                            ValueParsers.size(0, Long.MAX_VALUE).parse(written));
         }
         return of(key.parser().parse(written), key.isSize());
     }
 
     private static String of(Object value, boolean isSize) {
         if (value instanceof Duration duration) {
-            return Values.shownDuration(duration);
+            return ValueParsers.shownDuration(duration);
         }
         if (value instanceof ListenAddress address) {
             return address.host() + ":" + address.port();
@@ -31,7 +32,7 @@ final class SettingFormat {
         if (value instanceof Secret secret) {
             return mark(secret);
         }
-        return isSize ? Values.shownSize((Long) value) : String.valueOf(value);
+        return isSize ? ValueParsers.shownSize((Long) value) : String.valueOf(value);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.raftkv.config;
 
-import io.raftkv.tls.PlainConnections;
+import io.raftkv.tls.PlaintextMode;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -11,18 +11,18 @@ public record TlsConfig(
         Optional<Path> key,
         Optional<Path> ca,
         boolean clientAuth,
-        PlainConnections plain) {
+        PlaintextMode plain) {
     /** Whether the port takes connections with and without TLS. */
     public boolean isChangingOver() {
-        return enabled && plain != PlainConnections.REFUSED;
+        return enabled && plain != PlaintextMode.REFUSED;
     }
 
     public boolean takesPlain() {
-        return !enabled || plain != PlainConnections.REFUSED;
+        return !enabled || plain != PlaintextMode.REFUSED;
     }
 
     public boolean callsPlainly() {
-        return !enabled || plain == PlainConnections.USED;
+        return !enabled || plain == PlaintextMode.USED;
     }
 
     /** Of URLs that name none. */

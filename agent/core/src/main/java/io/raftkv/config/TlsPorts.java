@@ -1,7 +1,7 @@
 package io.raftkv.config;
 
 import io.raftkv.tls.CertificateUsage;
-import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.PortTlsFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ public final class TlsPorts {
     private TlsPorts() {}
 
     /** Returns the HTTP port's files, or nothing if the port does not use TLS. */
-    public static Optional<PortFiles> http(AgentConfig config) {
+    public static Optional<PortTlsFiles> http(AgentConfig config) {
         String host = config.server().advertiseHttp().replaceAll("^\\w+://|:\\d+$", "");
         return files(
                 config.tls(),
@@ -22,7 +22,7 @@ public final class TlsPorts {
     }
 
     /** Returns the Raft port's files, or nothing if there is no such port or it does not use TLS. */
-    public static Optional<PortFiles> raft(AgentConfig config) {
+    public static Optional<PortTlsFiles> raft(AgentConfig config) {
         return config.raft().enabled()
                 ? files(config.raft().tls(), CertificateUsage.raft(config.raft().peerName()))
                 : Optional.empty();
@@ -35,17 +35,17 @@ public final class TlsPorts {
      */
     public static List<String> validate(AgentConfig config) throws IOException {
         List<String> warnings = new ArrayList<>();
-        for (PortFiles port :
+        for (PortTlsFiles port :
                 Stream.concat(http(config).stream(), raft(config).stream()).toList()) {
             warnings.addAll(port.read().warnings());
         }
         return warnings.stream().distinct().toList();
     }
 
-    private static Optional<PortFiles> files(TlsConfig tls, CertificateUsage usage) {
+    private static Optional<PortTlsFiles> files(TlsConfig tls, CertificateUsage usage) {
         return tls.enabled()
-                ? Optional.of(
-                        new PortFiles(tls.certificate().orElseThrow(), tls.key().orElseThrow(), tls.ca(), usage))
+                ? Optional.of(new PortTlsFiles(
+                        tls.certificate().orElseThrow(), tls.key().orElseThrow(), tls.ca(), usage))
                 : Optional.empty();
     }
 }

@@ -2,11 +2,11 @@ package io.raftkv.config;
 
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.CertificateDefectSeverity;
-import io.raftkv.tls.CertificateValidation;
+import io.raftkv.tls.CertificateValidator;
 import io.raftkv.tls.PeerName;
 import io.raftkv.tls.PemFiles;
-import io.raftkv.tls.PlainConnections;
-import io.raftkv.tls.PortFiles;
+import io.raftkv.tls.PlaintextMode;
+import io.raftkv.tls.PortTlsFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -48,7 +48,7 @@ record TlsSettings(
                 settings.optional(key),
                 settings.optional(ca),
                 settings.value(clientAuth),
-                PlainConnections.valueOf(settings.value(plain).toUpperCase(Locale.ROOT)));
+                PlaintextMode.valueOf(settings.value(plain).toUpperCase(Locale.ROOT)));
         if (!tls.enabled()) {
             refuseHalfSet(settings, certificate);
             refuseHalfSet(settings, key);
@@ -121,11 +121,11 @@ record TlsSettings(
         if (secret.isPresent() && matching.isEmpty()) {
             settings.problem(key, PemFiles.keyMismatch(file, keyFile));
         }
-        PortFiles files = this.equals(RAFT) && authorities.isPresent()
-                ? PortFiles.ofMembers(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
-                : PortFiles.ofHttp(file, keyFile, tls.ca());
+        PortTlsFiles files = this.equals(RAFT) && authorities.isPresent()
+                ? PortTlsFiles.ofMembers(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
+                : PortTlsFiles.ofHttp(file, keyFile, tls.ca());
         CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
-        CertificateValidation.defects(files, chain, authorities.orElse(List.of())).stream()
+        CertificateValidator.defects(files, chain, authorities.orElse(List.of())).stream()
                 .filter(defect -> defect.severity() == CertificateDefectSeverity.FATAL)
                 .forEach(defect -> settings.problem(certificate, defect.message()));
     }

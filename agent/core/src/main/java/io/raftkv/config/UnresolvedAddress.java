@@ -16,7 +16,7 @@ public final class UnresolvedAddress {
         return explain(config, failure, new LocalHostInfo());
     }
 
-    static Optional<String> explain(AgentConfig config, Throwable failure, Host host) {
+    static Optional<String> explain(AgentConfig config, Throwable failure, HostInfo host) {
         if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .noneMatch(UnresolvedAddress::isSocketError)) {
             return Optional.empty();
@@ -33,7 +33,7 @@ public final class UnresolvedAddress {
                 || cause instanceof SocketException;
     }
 
-    private static Optional<String> check(String key, ListenAddress address, Host host) {
+    private static Optional<String> check(String key, ListenAddress address, HostInfo host) {
         if (address.host().isEmpty() || host.isLoopback(address.host()).isPresent()) {
             return Optional.empty();
         }

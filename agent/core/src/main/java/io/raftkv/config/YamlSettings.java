@@ -2,8 +2,8 @@ package io.raftkv.config;
 
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
+import io.raftkv.util.ErrorMessages;
 import io.raftkv.util.InvisibleCharacters;
-import io.raftkv.util.ProblemWords;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -70,7 +70,7 @@ final class YamlSettings {
         } catch (AccessDeniedException e) {
             problems.add(new ConfigProblem(file.toString(), "", "permission denied; try with sudo"));
         } catch (IOException e) {
-            problems.add(new ConfigProblem(file.toString(), "", "cannot be read: " + ProblemWords.reason(e)));
+            problems.add(new ConfigProblem(file.toString(), "", "cannot be read: " + ErrorMessages.reason(e)));
         }
         return reading.settings;
     }
@@ -85,7 +85,7 @@ final class YamlSettings {
         } catch (TextEncodingException e) {
             problems.add(new ConfigProblem(name, "", e.reason()));
         } catch (IOException e) {
-            problems.add(new ConfigProblem(name, "", "cannot be read: " + ProblemWords.reason(e)));
+            problems.add(new ConfigProblem(name, "", "cannot be read: " + ErrorMessages.reason(e)));
         }
         return reading;
     }
@@ -148,7 +148,7 @@ final class YamlSettings {
             readValue(written, tuple);
         } else {
             boolean isSection = tuple.getValueNode() instanceof MappingNode;
-            String nearest = NearestName.to(written, isSection ? sections : keys);
+            String nearest = NameSuggester.to(written, isSection ? sections : keys);
             problem(
                     tuple.getKeyNode(),
                     written,
@@ -181,7 +181,7 @@ final class YamlSettings {
     }
 
     private String expanded(ScalarNode scalar, UnaryOperator<String> reading) {
-        return Variables.expand(scalar.getValue(), environment.orElseThrow(), reading);
+        return VariableExpander.expand(scalar.getValue(), environment.orElseThrow(), reading);
     }
 
     private void addScalar(String key, Node node, List<String> values) {
@@ -191,11 +191,11 @@ final class YamlSettings {
         }
         try {
             if (environment.isPresent()) {
-                values.add(expanded(scalar, ConfigKeys.isSecret(key) ? UnaryOperator.identity() : Values::bare));
-            } else if (Variables.isIn(scalar.getValue())) {
+                values.add(expanded(scalar, ConfigKeys.isSecret(key) ? UnaryOperator.identity() : ValueParsers::bare));
+            } else if (VariableExpander.isIn(scalar.getValue())) {
                 unexpanded.add(key);
             } else {
-                values.add(Variables.expand(scalar.getValue(), Map.of(), UnaryOperator.identity()));
+                values.add(VariableExpander.expand(scalar.getValue(), Map.of(), UnaryOperator.identity()));
             }
         } catch (IllegalArgumentException e) {
             problem(node, key, e.getMessage());
@@ -215,11 +215,11 @@ final class YamlSettings {
     }
 
     /** {@code ${NAME}} in a value stands for a variable of the environment; {@code $${NAME}} is literal. */
-    static final class Variables {
+    static final class VariableExpander {
         private static final Pattern REFERENCE = Pattern.compile("(\\$?)\\$\\{([^}]*)}");
         private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-        private Variables() {}
+        private VariableExpander() {}
 
         /** Whether it refers to one. */
         static boolean isIn(String text) {

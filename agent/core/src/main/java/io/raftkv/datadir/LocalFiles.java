@@ -150,7 +150,7 @@ public class LocalFiles implements FileView {
 
     /** Deletes what an operation may delete, if it exists. */
     void deleteTree(Path directory) throws IOException {
-        Check.argument(DataPlace.mayBeDeleted(directory), "an operation must not delete %s", directory);
+        Check.argument(DataLocation.mayBeDeleted(directory), "an operation must not delete %s", directory);
         disk.deleteTree(directory);
         if (disk.isDirectory(directory.getParent())) {
             disk.syncDirectory(directory.getParent());

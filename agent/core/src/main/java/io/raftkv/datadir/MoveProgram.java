@@ -2,7 +2,7 @@ package io.raftkv.datadir;
 
 import io.raftkv.api.AgentExitCode;
 import io.raftkv.api.OfflineException;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ public final class MoveProgram {
     private MoveProgram() {}
 
     /** What {@link #run} understands. */
-    public static List<String> arguments(DataMove move, DataPlace place) {
+    public static List<String> arguments(DataMove move, DataLocation place) {
         List<String> arguments =
                 List.of(move.name(), place.operation(), place.data().toString());
         return place.aside()
@@ -46,9 +46,9 @@ public final class MoveProgram {
         }
         Optional<Path> aside =
                 arguments.stream().skip(ARGUMENTS_MIN).findFirst().map(Path::of);
-        DataPlace place = new DataPlace(Path.of(arguments.get(2)), aside, arguments.get(1));
+        DataLocation place = new DataLocation(Path.of(arguments.get(2)), aside, arguments.get(1));
         try {
-            DataMoves.of(DataMoves.FILES)
+            LocalDataMover.of(LocalDataMover.FILES)
                     .move(DataMove.valueOf(arguments.get(0)), place)
                     .ifPresent(out::println);
             return AgentExitCode.OK;
@@ -57,7 +57,7 @@ public final class MoveProgram {
             e.remedy().ifPresent(remedy -> err.println("  try: " + remedy));
             return e.exitCode();
         } catch (IOException e) {
-            err.println("raftkv-agent: " + ProblemWords.of(e));
+            err.println("raftkv-agent: " + ErrorMessages.of(e));
             return AgentExitCode.FAILURE;
         }
     }

@@ -150,7 +150,7 @@ public final class LocalDisk implements Disk {
         if (!Files.isDirectory(directory)) {
             throw new NotDirectoryException(directory.toString());
         }
-        Uninterrupted.call(() -> {
+        Uninterruptibly.call(() -> {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 LocalFile.force(channel, true, directory);
                 return null;
@@ -181,7 +181,7 @@ public final class LocalDisk implements Disk {
             this.path = path;
             Set<OpenOption> chosen = Set.of(options);
             this.writable = chosen.contains(StandardOpenOption.WRITE);
-            this.channel = Uninterrupted.call(() -> FileChannel.open(path, chosen));
+            this.channel = Uninterruptibly.call(() -> FileChannel.open(path, chosen));
             this.sizeBytes = size();
             // We do not know who wrote to it before, and whether that was forced.
             this.sizeChanged = writable;
@@ -189,7 +189,7 @@ public final class LocalDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return Uninterrupted.call(() -> readOpen(target, position));
+            return Uninterruptibly.call(() -> readOpen(target, position));
         }
 
         private int readOpen(ByteBuffer target, long position) throws IOException {
@@ -225,7 +225,7 @@ public final class LocalDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            long end = Uninterrupted.call(() -> {
+            long end = Uninterruptibly.call(() -> {
                 long next = position;
                 while (source.hasRemaining()) {
                     next += writeSome(source, next);
@@ -255,7 +255,7 @@ public final class LocalDisk implements Disk {
         /** Within existing blocks, only the data is forced; a new size also needs the inode. */
         @Override
         public void force() throws IOException {
-            Uninterrupted.call(() -> {
+            Uninterruptibly.call(() -> {
                 force(channel, sizeChanged, path);
                 return null;
             });
@@ -272,7 +272,7 @@ public final class LocalDisk implements Disk {
 
         @Override
         public void truncate(long newSizeBytes) throws IOException {
-            Uninterrupted.call(() -> channel.truncate(newSizeBytes));
+            Uninterruptibly.call(() -> channel.truncate(newSizeBytes));
             if (newSizeBytes < sizeBytes) {
                 sizeBytes = newSizeBytes;
                 sizeChanged = true;
@@ -281,7 +281,7 @@ public final class LocalDisk implements Disk {
 
         @Override
         public long size() throws IOException {
-            return Uninterrupted.call(() -> channel.size());
+            return Uninterruptibly.call(() -> channel.size());
         }
 
         @Override
@@ -295,12 +295,12 @@ public final class LocalDisk implements Disk {
      * Hides a pending interrupt of the thread during a call on a channel, and restores it afterwards. A channel that
      * sees an interrupt closes itself, also for all other threads.
      */
-    static final class Uninterrupted {
+    static final class Uninterruptibly {
         interface Call<T> {
             T run() throws IOException;
         }
 
-        private Uninterrupted() {}
+        private Uninterruptibly() {}
 
         static <T> T call(Call<T> call) throws IOException {
             boolean interrupted = Thread.interrupted();

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
     boolean isBroughtIn(PublishedSnapshot snapshot) throws IOException {
-        return !lines.contains(PublishedMark.line(snapshot).strip()) || isYounger(snapshot.directory());
+        return !lines.contains(PublishedMarkerFile.line(snapshot).strip()) || isYounger(snapshot.directory());
     }
 
     boolean isYounger(Path directory) throws IOException {

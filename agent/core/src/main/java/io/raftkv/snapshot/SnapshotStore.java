@@ -33,7 +33,7 @@ public final class SnapshotStore {
 
     private final Disk disk;
     private final Path directory;
-    private final PublishedMark mark;
+    private final PublishedMarkerFile mark;
     private final boolean digests;
     private final Map<Path, Integer> holds = new HashMap<>();
     private long stagings;
@@ -50,7 +50,7 @@ public final class SnapshotStore {
         this.digests = digests;
         this.disk = disk;
         this.directory = dataDirectory.resolve("snapshots");
-        this.mark = new PublishedMark(disk, dataDirectory);
+        this.mark = new PublishedMarkerFile(disk, dataDirectory);
     }
 
     /** For looking only: a snapshot to build on is verified no further than {@link #found} does. */
@@ -81,15 +81,15 @@ public final class SnapshotStore {
     }
 
     /** Every directory {@code snapshot-…}, usable ones first and the highest of them at the top; verified QUICK. */
-    public List<FoundSnapshot> found() throws IOException {
+    public List<SnapshotCandidate> found() throws IOException {
         PublishedMarker published = mark.read();
-        List<FoundSnapshot> found = new ArrayList<>();
+        List<SnapshotCandidate> found = new ArrayList<>();
         for (Path path : disk.list(directory)) {
             if (path.getFileName().toString().startsWith(PREFIX) && disk.isDirectory(path)) {
                 found.add(look(path, published));
             }
         }
-        found.sort(FoundSnapshot.HIGHEST_FIRST);
+        found.sort(SnapshotCandidate.HIGHEST_FIRST);
         return found;
     }
 
@@ -99,7 +99,7 @@ public final class SnapshotStore {
      *
      * @return the same, or rejected with what is wrong
      */
-    public FoundSnapshot verifiedToBuildOn(FoundSnapshot candidate) throws IOException {
+    public SnapshotCandidate verifiedToBuildOn(SnapshotCandidate candidate) throws IOException {
         if (!candidate.isUsable() || !digests) {
             return candidate;
         }
@@ -140,31 +140,31 @@ public final class SnapshotStore {
      * none, the highest of all. If all copied ones are damaged, none is chosen, because using the node's own snapshot
      * would silently undo a restore. None is chosen either if the file that distinguishes them is damaged.
      */
-    public SnapshotChoice choose() throws IOException {
-        List<FoundSnapshot> found = found();
+    public SnapshotSelection choose() throws IOException {
+        List<SnapshotCandidate> found = found();
         Optional<String> markDamage = markDamage();
         if (markDamage.isPresent() && found.size() > 1) {
             String reason =
                     markDamage.get() + ", so the node cannot tell whether an operator restored this snapshot. Keep only"
                             + " the one that you want in snapshots/, or delete that file to use the newest one";
-            return new SnapshotChoice(
+            return new SnapshotSelection(
                     Optional.empty(),
                     false,
                     found.stream().map(each -> each.rejected(reason)).toList());
         }
-        boolean broughtIn = found.stream().anyMatch(FoundSnapshot::broughtIn);
+        boolean broughtIn = found.stream().anyMatch(SnapshotCandidate::broughtIn);
         Optional<PublishedSnapshot> chosen = Optional.empty();
-        List<FoundSnapshot> others = new ArrayList<>();
-        for (FoundSnapshot candidate : found) {
+        List<SnapshotCandidate> others = new ArrayList<>();
+        for (SnapshotCandidate candidate : found) {
             boolean eligible = chosen.isEmpty() && candidate.broughtIn() == broughtIn;
-            FoundSnapshot checked = eligible ? verifiedToBuildOn(candidate) : candidate;
+            SnapshotCandidate checked = eligible ? verifiedToBuildOn(candidate) : candidate;
             if (eligible && checked.isUsable()) {
                 chosen = checked.snapshot();
             } else {
                 others.add(checked);
             }
         }
-        return new SnapshotChoice(chosen, broughtIn, others);
+        return new SnapshotSelection(chosen, broughtIn, others);
     }
 
     /**
@@ -276,7 +276,7 @@ public final class SnapshotStore {
         return found().stream().flatMap(found -> found.snapshot().stream());
     }
 
-    private FoundSnapshot look(Path path, PublishedMarker published) throws IOException {
+    private SnapshotCandidate look(Path path, PublishedMarker published) throws IOException {
         try {
             SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, path);
             if (!path.getFileName().toString().equals(PREFIX + manifest.index())) {
@@ -284,9 +284,9 @@ public final class SnapshotStore {
             }
             PublishedSnapshot snapshot =
                     new PublishedSnapshot(path, manifest, FileDigest.sha256(ManifestFile.readBytes(disk, path)));
-            return new FoundSnapshot(path, Optional.of(snapshot), "", published.isBroughtIn(snapshot));
+            return new SnapshotCandidate(path, Optional.of(snapshot), "", published.isBroughtIn(snapshot));
         } catch (SnapshotInvalidException e) {
-            return new FoundSnapshot(path, Optional.empty(), e.reason(), published.isYounger(path));
+            return new SnapshotCandidate(path, Optional.empty(), e.reason(), published.isYounger(path));
         }
     }
 

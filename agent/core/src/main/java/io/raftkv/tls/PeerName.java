@@ -39,15 +39,15 @@ public record PeerName(String name, String ownHost) {
 
     /** Takes those that {@code signed} takes, if they have this name. */
     X509ExtendedTrustManager besides(X509ExtendedTrustManager signed) {
-        return new MembersOnly(signed, this);
+        return new PeerNameTrustManager(signed, this);
     }
 
     /** Refuses within the handshake, so no byte of a stranger gets further. */
-    private static final class MembersOnly extends X509ExtendedTrustManager {
+    private static final class PeerNameTrustManager extends X509ExtendedTrustManager {
         private final X509ExtendedTrustManager signed;
         private final PeerName members;
 
-        MembersOnly(X509ExtendedTrustManager signed, PeerName members) {
+        PeerNameTrustManager(X509ExtendedTrustManager signed, PeerName members) {
             this.signed = signed;
             this.members = members;
         }

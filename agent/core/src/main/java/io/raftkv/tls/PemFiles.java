@@ -187,7 +187,7 @@ public final class PemFiles {
     }
 
     private static List<Block> blocks(Path file, byte[] content) throws IOException {
-        ForeignFormats.reject(file, content);
+        NonPemFormatDetector.reject(file, content);
         String text;
         try {
             text = TextFile.decode(file.toString(), content);

@@ -1,7 +1,7 @@
 package io.raftkv.wal;
 
 /**
- * What a {@link WalExport} gave out.
+ * What a {@link WalExporter} gave out.
  *
  * @param lastIndex of the last entry; where the export began when there was none
  * @param lastStampMillis the latest stamp of the leader; 0 when no entry carries one

@@ -9,7 +9,7 @@ public final class LogHold implements AutoCloseable {
     /** The lock on the log is not fair. This is long enough for a waiting append to take it. */
     private static final long TURN_NANOS = 1_000_000;
 
-    private final LogIndex index;
+    private final WalIndex index;
     private final long firstIndex;
     private final LongSupplier firstIndexWanted;
     private final BooleanSupplier deleteOldest;
@@ -19,7 +19,7 @@ public final class LogHold implements AutoCloseable {
      * @param firstIndexWanted the first entry that is needed by others
      * @param deleteOldest deletes the oldest segment that nobody needs, if there is one
      */
-    LogHold(LogIndex index, long firstIndex, LongSupplier firstIndexWanted, BooleanSupplier deleteOldest) {
+    LogHold(WalIndex index, long firstIndex, LongSupplier firstIndexWanted, BooleanSupplier deleteOldest) {
         this.index = index;
         this.firstIndex = firstIndex;
         this.firstIndexWanted = firstIndexWanted;

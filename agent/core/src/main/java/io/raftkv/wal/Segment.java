@@ -107,7 +107,7 @@ final class Segment {
                 || found.checksum() != RecordHeader.checksum(seed, offset, record)) {
             throw new WalCorruptException(file, offset, "entry " + index + " is corrupt");
         }
-        return WalScan.entry(found, record);
+        return WalScanner.entry(found, record);
     }
 
     SegmentInfo info() {

@@ -31,7 +31,7 @@ public final class Wal implements Closeable {
     private final Path directory;
     private final WalOptions options;
     private final WalListener listener;
-    private final LogIndex index;
+    private final WalIndex index;
     private final SegmentPreallocator spare;
     private final RecordBuffer buffer = new RecordBuffer();
     /** One change at a time; guards the fields below. */
@@ -50,7 +50,7 @@ public final class Wal implements Closeable {
     private volatile boolean lostSegment;
 
     /** @param background runs the preparation of a spare segment, one at a time */
-    Wal(Disk disk, Path directory, WalOptions options, WalListener listener, LogIndex index, Executor background)
+    Wal(Disk disk, Path directory, WalOptions options, WalListener listener, WalIndex index, Executor background)
             throws IOException {
         this.disk = disk;
         this.directory = directory;

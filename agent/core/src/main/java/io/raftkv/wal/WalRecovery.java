@@ -3,7 +3,7 @@ package io.raftkv.wal;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.util.Check;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class WalRecovery {
      */
     public static RecoveredWal open(Disk disk, Path directory, WalOptions options, WalListener listener)
             throws IOException {
-        return open(disk, directory, options, listener, task -> Daemon.start("wal-spare", task));
+        return open(disk, directory, options, listener, task -> DaemonThreads.start("wal-spare", task));
     }
 
     /** As above. @param background runs the preparation of a spare segment, one at a time */
@@ -39,13 +39,14 @@ public final class WalRecovery {
             Disk disk, Path directory, WalOptions options, WalListener listener, Executor background)
             throws IOException {
         disk.createDirectories(directory);
-        LoadedLog loaded = new LoadedLog(disk);
+        IndexBuilder loaded = new IndexBuilder(disk);
         try {
-            WalScanResult findings =
-                    new WalScan(disk, directory).expecting(options.clusterId()).findings(loaded);
+            WalScanResult findings = new WalScanner(disk, directory)
+                    .expecting(options.clusterId())
+                    .findings(loaded);
             requireUsable(findings, options);
             long tornBytes = repair(disk, directory, findings);
-            LogIndex index = loaded.index(() -> firstSegment(disk, directory, options));
+            WalIndex index = loaded.index(() -> firstSegment(disk, directory, options));
             Wal wal = new Wal(disk, directory, options, listener, index, background);
             log(directory, wal, tornBytes);
             return new RecoveredWal(wal, loaded.configurations(), tornBytes);
@@ -169,9 +170,9 @@ public final class WalRecovery {
     }
 
     /** What recovery keeps of the records that pass by: where they lie, their terms, the configurations. */
-    static final class LoadedLog implements WalRecordVisitor {
+    static final class IndexBuilder implements WalRecordVisitor {
         /** Makes the segment that a log without any begins with. */
-        interface FirstSegment {
+        interface FirstSegmentFactory {
             Segment create() throws IOException;
         }
 
@@ -180,7 +181,7 @@ public final class WalRecovery {
         private final TermIndex terms = new TermIndex();
         private final List<WalEntry> configurations = new ArrayList<>();
 
-        LoadedLog(Disk disk) {
+        IndexBuilder(Disk disk) {
             this.disk = disk;
         }
 
@@ -194,19 +195,19 @@ public final class WalRecovery {
             segments.get(segments.size() - 1).add(header.recordBytes());
             terms.append(header.index(), header.term());
             if (header.typeCode() == WalEntryType.CONFIGURATION.code()) {
-                configurations.add(WalScan.entry(header, record));
+                configurations.add(WalScanner.entry(header, record));
             }
         }
 
         /** To be called once the files will not change any more before the log is open. */
-        LogIndex index(FirstSegment firstSegment) throws IOException {
+        WalIndex index(FirstSegmentFactory firstSegment) throws IOException {
             if (segments.isEmpty()) {
                 segments.add(firstSegment.create());
             }
             for (Segment segment : segments) {
                 segment.readSize();
             }
-            return new LogIndex(segments, terms);
+            return new WalIndex(segments, terms);
         }
 
         List<WalEntry> configurations() {

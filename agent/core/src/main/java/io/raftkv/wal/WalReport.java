@@ -3,7 +3,7 @@ package io.raftkv.wal;
 import java.util.List;
 
 /**
- * What {@link WalScan} found. With an unusable verdict the range covers what stands before the fault.
+ * What {@link WalScanner} found. With an unusable verdict the range covers what stands before the fault.
  *
  * @param segments in order, without obsolete ones
  * @param firstIndex of the first entry, {@code lastIndex + 1} when there is none

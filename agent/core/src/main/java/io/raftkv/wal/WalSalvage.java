@@ -78,11 +78,11 @@ public final class WalSalvage {
             return;
         }
         try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
-            new WalExport(disk, directory, clusterId, range)
+            new WalExporter(disk, directory, clusterId, range)
                     .export(afterIndex, afterTerm, lastIndex, segmentSizeBytes, files);
         }
         disk.syncDirectory(target);
-        WalReport copied = new WalScan(disk, target).expecting(clusterId).run();
+        WalReport copied = new WalScanner(disk, target).expecting(clusterId).run();
         Check.invariant(
                 copied.lastIndex() == lastIndex && copied.verdict() instanceof WalVerdict.Whole,
                 "the copy in %s is not what was written: %s",
@@ -139,7 +139,7 @@ public final class WalSalvage {
     private void read(SegmentHeader first, SegmentHeader last) throws IOException {
         SegmentRange found = new SegmentRange(first.sequence(), last.sequence());
         long[] termAtPosition = {first.firstIndex() == afterIndex + 1 ? first.termBefore() : 0};
-        WalReport report = new WalScan(disk, directory)
+        WalReport report = new WalScanner(disk, directory)
                 .expecting(clusterId)
                 .within(found)
                 .run((entry, file, offset, length) -> {

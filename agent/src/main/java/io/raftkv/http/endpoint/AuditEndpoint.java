@@ -7,7 +7,7 @@ import io.raftkv.api.Json;
 import io.raftkv.api.access.AuditEntry;
 import io.raftkv.api.access.AuditResponse;
 import io.raftkv.audit.AuditReader;
-import io.raftkv.http.AuditTrail;
+import io.raftkv.http.AgentAuditLog;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import java.io.IOException;
@@ -27,18 +27,18 @@ public final class AuditEndpoint {
     private static final Duration CLOCK_STEP_MAX = Duration.ofHours(1);
 
     private final String nodeId;
-    private final AuditTrail trail;
+    private final AgentAuditLog trail;
     private final Semaphore readers = new Semaphore(READERS_MAX);
 
     /** @param trail {@code null} when {@code audit.enabled} is false */
-    public AuditEndpoint(String nodeId, AuditTrail trail) {
+    public AuditEndpoint(String nodeId, AgentAuditLog trail) {
         this.nodeId = nodeId;
         this.trail = trail;
     }
 
     void list(Exchange exchange) {
         QueryParameters asked = exchange.parameters();
-        Found found = new Found(
+        EntryCollector found = new EntryCollector(
                 asked.integer("limit", LIMIT, 1, LIMIT_MAX),
                 asked.time("since", Instant.EPOCH),
                 asked.time("until", Instant.MAX));
@@ -62,7 +62,7 @@ public final class AuditEndpoint {
      * Lines are in the order in which they were written. That is the order of their times, except for small differences
      * and changes of the clock.
      */
-    private static final class Found {
+    private static final class EntryCollector {
         private final int limit;
         private final Instant since;
         private final Instant until;
@@ -70,7 +70,7 @@ public final class AuditEndpoint {
         private boolean more;
         private int damagedLines;
 
-        Found(int limit, Instant since, Instant until) {
+        EntryCollector(int limit, Instant since, Instant until) {
             this.limit = limit;
             this.since = since;
             this.until = until;

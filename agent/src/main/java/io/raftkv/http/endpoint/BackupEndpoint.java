@@ -11,7 +11,7 @@ import io.raftkv.node.NodeService;
 import io.raftkv.node.OutgoingBackup;
 import io.raftkv.node.ParentBackup;
 import io.raftkv.node.ReadConsistency;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import io.raftkv.util.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -67,7 +67,7 @@ public final class BackupEndpoint implements AutoCloseable {
     private final BackupMetrics metrics;
     private final Semaphore places = new Semaphore(STREAMS_MAX);
     private final ExecutorService threads = new ThreadPoolExecutor(
-            0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), Daemon.named("backup"));
+            0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("backup"));
 
     public BackupEndpoint(NodeService node, BackupMetrics metrics) {
         this.node = node;
@@ -103,7 +103,7 @@ public final class BackupEndpoint implements AutoCloseable {
 
     private Source source(Exchange exchange) {
         ReadConsistency consistency = KeyEndpoints.consistency(exchange);
-        Optional<ParentBackup> continued = ContinuedBackup.of(exchange.parameters());
+        Optional<ParentBackup> continued = IncrementalBackupParameters.of(exchange.parameters());
         Optional<String> from = exchange.parameters().text(FROM);
         if (from.isEmpty()) {
             return () -> node.backup(consistency, continued);
@@ -132,7 +132,7 @@ public final class BackupEndpoint implements AutoCloseable {
                         exchange,
                         backup,
                         response,
-                        new StreamedAnswer(response, exchange::disconnect, stall, bytesPerSecond));
+                        new StreamingResponseBody(response, exchange::disconnect, stall, bytesPerSecond));
             }
         } catch (IOException | RuntimeException e) {
             // Nothing was sent yet: an answer can still say why.
@@ -141,7 +141,7 @@ public final class BackupEndpoint implements AutoCloseable {
         }
     }
 
-    private void stream(Exchange exchange, OutgoingBackup backup, Response response, StreamedAnswer body) {
+    private void stream(Exchange exchange, OutgoingBackup backup, Response response, StreamingResponseBody body) {
         long begun = System.nanoTime();
         MessageDigest digest = Sha256.start();
         response.setTrailersSupplier(() -> HttpFields.build()
@@ -194,7 +194,7 @@ public final class BackupEndpoint implements AutoCloseable {
     }
 
     /** The query parameters of {@code GET /admin/backup} that name the backup to continue: all of them, or none. */
-    static final class ContinuedBackup {
+    static final class IncrementalBackupParameters {
         private static final String PARENT = "parent";
         private static final String CLUSTER_ID = "cluster_id";
         private static final String EPOCH = "epoch";
@@ -203,7 +203,7 @@ public final class BackupEndpoint implements AutoCloseable {
 
         private static final List<String> NAMES = List.of(PARENT, CLUSTER_ID, EPOCH, AFTER_TERM, AFTER_INDEX);
 
-        private ContinuedBackup() {}
+        private IncrementalBackupParameters() {}
 
         static Optional<ParentBackup> of(QueryParameters parameters) {
             List<String> missing = new ArrayList<>(NAMES);
@@ -240,7 +240,7 @@ public final class BackupEndpoint implements AutoCloseable {
      * The body of an answer whose size nobody knows, written by a thread of its own that may wait for the client. Two
      * buffers, whatever the size: one fills while the client takes the other.
      */
-    static final class StreamedAnswer extends OutputStream {
+    static final class StreamingResponseBody extends OutputStream {
         static final int CHUNK_BYTES = 64 << 10;
 
         private final Response response;
@@ -259,7 +259,7 @@ public final class BackupEndpoint implements AutoCloseable {
          * @param stall a client that does not take {@link #CHUNK_BYTES} in this time is given up
          * @param bytesPerSecond 0 for as fast as it goes
          */
-        StreamedAnswer(Response response, Runnable disconnect, Duration stall, long bytesPerSecond) {
+        StreamingResponseBody(Response response, Runnable disconnect, Duration stall, long bytesPerSecond) {
             this.response = response;
             this.disconnect = disconnect;
             this.stall = stall;

@@ -21,13 +21,13 @@ final class BatchConditions {
     /** Each of them costs a read of its whole value. */
     static final int VALUES_MAX = 128;
 
-    private final List<Wanted> all = new ArrayList<>();
+    private final List<ParsedCondition> all = new ArrayList<>();
 
     /** @param value {@code null} unless the key must have this one; {@code condition} is then a part of that */
-    private record Wanted(String name, Condition condition, Bytes value) {}
+    private record ParsedCondition(String name, Condition condition, Bytes value) {}
 
     /** @param unmet the first value that is another one; the conditions then mean nothing */
-    record Checkable(List<Condition> conditions, Optional<UnmetBatchCondition> unmet) {}
+    record ResolvedConditions(List<Condition> conditions, Optional<UnmetBatchCondition> unmet) {}
 
     BatchConditions(List<BatchCondition> asked, int keySizeBytesMax) {
         for (BatchCondition condition : Objects.requireNonNullElse(asked, List.<BatchCondition>of())) {
@@ -39,7 +39,7 @@ final class BatchConditions {
         }
     }
 
-    private static Wanted wanted(BatchCondition asked, String field, int keySizeBytesMax) {
+    private static ParsedCondition wanted(BatchCondition asked, String field, int keySizeBytesMax) {
         if (asked == null
                 || Stream.of(asked.revision(), asked.exists(), asked.value())
                                 .filter(Objects::nonNull)
@@ -53,21 +53,21 @@ final class BatchConditions {
         Bytes key = BatchEndpoint.key(asked.key(), asked.keyEncoding(), field, keySizeBytesMax);
         if (asked.value() != null) {
             Bytes value = BatchEndpoint.bytes(asked.value(), asked.encoding(), field + ".value");
-            return new Wanted(asked.key(), new Condition.Exists(key), value);
+            return new ParsedCondition(asked.key(), new Condition.Exists(key), value);
         }
         Condition condition = Boolean.TRUE.equals(asked.exists())
                 ? new Condition.Exists(key)
                 : new Condition.RevisionIs(key, Objects.requireNonNullElse(asked.revision(), 0L));
-        return new Wanted(asked.key(), condition, null);
+        return new ParsedCondition(asked.key(), condition, null);
     }
 
     /** All but the values. */
     List<Condition> withoutValues() {
-        return all.stream().map(Wanted::condition).toList();
+        return all.stream().map(ParsedCondition::condition).toList();
     }
 
     /** With the revisions that the named values have now. */
-    CompletableFuture<Checkable> checkable(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
+    CompletableFuture<ResolvedConditions> checkable(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
         List<Condition> conditions = new ArrayList<>(withoutValues());
         CompletableFuture<Optional<UnmetBatchCondition>> firstUnmet =
                 CompletableFuture.completedFuture(Optional.empty());
@@ -86,7 +86,7 @@ final class BatchConditions {
                 firstUnmet = firstUnmet.thenCombine(unmet, (earlier, later) -> earlier.or(() -> later));
             }
         }
-        return firstUnmet.thenApply(unmet -> new Checkable(conditions, unmet));
+        return firstUnmet.thenApply(unmet -> new ResolvedConditions(conditions, unmet));
     }
 
     boolean namesValue(int index) {
@@ -98,7 +98,7 @@ final class BatchConditions {
     }
 
     String explain(UnmetBatchCondition unmet) {
-        Wanted wanted = all.get(unmet.index());
+        ParsedCondition wanted = all.get(unmet.index());
         String reason = unmet.revision() == 0 ? "does not exist" : "has a different value";
         if (wanted.condition() instanceof Condition.RevisionIs expected) {
             reason = "has revision " + unmet.revision() + ", not " + expected.revision();

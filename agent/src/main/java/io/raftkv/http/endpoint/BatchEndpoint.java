@@ -8,7 +8,7 @@ import io.raftkv.api.kv.BatchRequest;
 import io.raftkv.api.kv.BatchResponse;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.CommandResult;
-import io.raftkv.command.Lifetime;
+import io.raftkv.command.ExpiryPolicy;
 import io.raftkv.command.Mutation;
 import io.raftkv.command.MutationResult;
 import io.raftkv.http.Exchange;
@@ -23,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code POST /batch}: many changes in one log entry, all or none. */
 public final class BatchEndpoint {
-    private final KvAccess kv;
+    private final AuthorizingKvService kv;
     private final int keySizeBytesMax;
 
-    public BatchEndpoint(KvAccess kv, int keySizeBytesMax) {
+    public BatchEndpoint(AuthorizingKvService kv, int keySizeBytesMax) {
         this.kv = kv;
         this.keySizeBytesMax = keySizeBytesMax;
     }
@@ -107,7 +107,7 @@ public final class BatchEndpoint {
                 throw bad(field + ".op is missing: put or delete");
             }
             Bytes key = key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
-            Lifetime lifetime = Lifetimes.of(
+            ExpiryPolicy lifetime = TtlParameters.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
                 case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), lifetime));

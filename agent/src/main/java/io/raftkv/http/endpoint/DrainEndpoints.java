@@ -22,9 +22,9 @@ public final class DrainEndpoints {
     private final NodeService node;
     private final ClusterService cluster;
     private final InFlightRequests inFlight;
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<DrainWaiter> waiting = new ConcurrentLinkedQueue<>();
     private final DelayedPoll nextPoll;
-    private volatile Asked asked;
+    private volatile ActiveDrain asked;
 
     public DrainEndpoints(
             NodeService node, ClusterService cluster, InFlightRequests inFlight, ScheduledExecutorService timer) {
@@ -35,7 +35,7 @@ public final class DrainEndpoints {
     }
 
     /** Data requests that came after {@code closedNanos} were refused, so there is no need to wait for them. */
-    private record Waiting(Exchange exchange, long closedNanos) {}
+    private record DrainWaiter(Exchange exchange, long closedNanos) {}
 
     /**
      * A drain that was not ended yet.
@@ -43,33 +43,33 @@ public final class DrainEndpoints {
      * @param nanos data requests that started before this are waited for
      * @param closed whether the node has done its part: it refuses requests, and has transferred leadership or tried to
      */
-    private record Asked(long nanos, boolean closed) {}
+    private record ActiveDrain(long nanos, boolean closed) {}
 
     void drain(Exchange exchange) {
         ask();
         exchange.answerWhen(node.drain(), begun -> {
-            waiting.add(new Waiting(exchange, closed()));
+            waiting.add(new DrainWaiter(exchange, closed()));
             poll();
         });
     }
 
     private synchronized void ask() {
         if (asked == null) {
-            asked = new Asked(System.nanoTime(), false);
+            asked = new ActiveDrain(System.nanoTime(), false);
         }
     }
 
     /** @return the time since which data requests are certainly refused */
     private synchronized long closed() {
         if (asked != null && !asked.closed()) {
-            asked = new Asked(System.nanoTime(), true);
+            asked = new ActiveDrain(System.nanoTime(), true);
         }
         return asked == null ? System.nanoTime() : asked.nanos(); // no longer asked: ended while it began
     }
 
     /** How far a drain has got, for everybody who waits for it. */
     void state(Exchange exchange) {
-        Asked now = asked;
+        ActiveDrain now = asked;
         if (now == null) {
             answer(exchange, DrainResponse.SERVING, 0);
             return;

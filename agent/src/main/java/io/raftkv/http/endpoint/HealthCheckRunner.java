@@ -1,8 +1,8 @@
 package io.raftkv.http.endpoint;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.node.HealthResponse;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ public final class HealthCheckRunner implements AutoCloseable {
         // The queue never has more than one check, because a check is only handed over when the previous one has
         // finished.
         this.thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), Daemon.named("http-" + name));
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), DaemonThreads.named("http-" + name));
     }
 
     /** Callers that arrive during a check share its result, so a check that hangs is started only once. */
@@ -56,7 +56,7 @@ public final class HealthCheckRunner implements AutoCloseable {
     }
 
     private HealthResponse failed(String how) {
-        Problem problem = new Problem(Problem.NO_CHECK, "the node's health check " + how);
+        HealthProblem problem = new HealthProblem(HealthProblem.NO_CHECK, "the node's health check " + how);
         return HealthResponse.of(stuckStatus, null, List.of(problem), null);
     }
 

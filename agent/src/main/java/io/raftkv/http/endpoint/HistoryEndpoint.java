@@ -4,7 +4,7 @@ import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.api.history.HistoryResponse;
-import io.raftkv.history.Chronicle;
+import io.raftkv.history.HistoryRecorder;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code GET /admin/history}: what this node remembers of itself. */
-public record HistoryEndpoint(Chronicle chronicle) {
+public record HistoryEndpoint(HistoryRecorder chronicle) {
     private static final Duration UNASKED = Duration.ofDays(1);
 
     void tell(Exchange exchange) {

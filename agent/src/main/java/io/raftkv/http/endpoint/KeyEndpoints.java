@@ -15,7 +15,7 @@ import io.raftkv.http.QueryParameters;
 import io.raftkv.http.RouteTable;
 import io.raftkv.node.ReadConsistency;
 import io.raftkv.statemachine.ExpiryKind;
-import io.raftkv.statemachine.KeyEnd;
+import io.raftkv.statemachine.KeyExpiry;
 import io.raftkv.statemachine.StoredValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,15 +32,15 @@ public final class KeyEndpoints {
     /** How often a write is repeated if its key changed between reading the revision and writing. */
     static final int ATTEMPTS_MAX = 8;
 
-    private final KvAccess kv;
-    private final SelectorTurns turns;
-    private final WaitingPuts waitingPuts;
+    private final AuthorizingKvService kv;
+    private final WatchWriteScheduler turns;
+    private final LockWaitQueue waitingPuts;
     private final int keySizeBytesMax;
 
-    public KeyEndpoints(KvAccess kv, SelectorTurns turns, int keySizeBytesMax) {
+    public KeyEndpoints(AuthorizingKvService kv, WatchWriteScheduler turns, int keySizeBytesMax) {
         this.kv = kv;
         this.turns = turns;
-        this.waitingPuts = new WaitingPuts(kv, turns);
+        this.waitingPuts = new LockWaitQueue(kv, turns);
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
@@ -57,7 +57,7 @@ public final class KeyEndpoints {
             throw QueryParameters.bad("query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
                     + " node would report that nothing has changed");
         } else {
-            new KeyWait(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
+            new KeyLongPoll(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
         }
     }
 
@@ -79,7 +79,7 @@ public final class KeyEndpoints {
         }
     }
 
-    private HttpField header(KeyEnd end) {
+    private HttpField header(KeyExpiry end) {
         return end.kind() == ExpiryKind.SESSION
                 ? new HttpField(SessionApi.SESSION, Long.toString(end.number()))
                 : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(end.number()) + 999) / 1000));
@@ -101,7 +101,7 @@ public final class KeyEndpoints {
         }
         requirePlainBody(exchange);
         Bytes key = key(exchange);
-        Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), Lifetimes.of(exchange.parameters()));
+        Mutation put = new Mutation.Put(key, Bytes.wrap(exchange.body()), TtlParameters.of(exchange.parameters()));
         Runnable write = () -> write(
                 exchange,
                 key,

@@ -29,9 +29,9 @@ public final class ListEndpoint {
     static final int LIMIT_MAX = 10_000;
     public static final long PAGE_BYTES_MAX = 8 << 20;
 
-    private final KvAccess kv;
+    private final AuthorizingKvService kv;
 
-    public ListEndpoint(KvAccess kv) {
+    public ListEndpoint(AuthorizingKvService kv) {
         this.kv = kv;
     }
 
@@ -135,7 +135,7 @@ public final class ListEndpoint {
     }
 
     /** One key as an object, as a page with values has it. */
-    static String item(ListItem item, KvAccess kv) {
+    static String item(ListItem item, AuthorizingKvService kv) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = Json.mapper().createGenerator(text)) {
             writeItem(json, item, kv);
@@ -145,7 +145,7 @@ public final class ListEndpoint {
         return text.toString();
     }
 
-    private static void writeItem(JsonGenerator json, ListItem item, KvAccess kv) throws IOException {
+    private static void writeItem(JsonGenerator json, ListItem item, AuthorizingKvService kv) throws IOException {
         json.writeStartObject();
         Optional<String> key = TextEncoding.text(item.key());
         json.writeStringField("key", key.isPresent() ? key.get() : TextEncoding.base64(item.key()));

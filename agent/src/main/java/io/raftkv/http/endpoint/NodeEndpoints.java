@@ -4,7 +4,7 @@ import io.raftkv.http.Exchange;
 import io.raftkv.metrics.SnapshotMetrics;
 import io.raftkv.metrics.SnapshotTrigger;
 import io.raftkv.node.NodeService;
-import io.raftkv.util.ThreadLines;
+import io.raftkv.util.ThreadDump;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.MimeTypes;
@@ -39,7 +39,7 @@ public final class NodeEndpoints {
     }
 
     public static void threads(Exchange exchange) {
-        String lines = String.join("\n", ThreadLines.now()) + "\n";
+        String lines = String.join("\n", ThreadDump.now()) + "\n";
         exchange.answer(
                 200, MimeTypes.Type.TEXT_PLAIN_UTF_8.getContentTypeField(), lines.getBytes(StandardCharsets.UTF_8));
     }

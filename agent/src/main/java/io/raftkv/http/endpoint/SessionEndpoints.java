@@ -10,7 +10,7 @@ import io.raftkv.http.Exchange;
 import io.raftkv.http.PercentEncoding;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.expiry.ActiveSession;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.expiry.SessionWithKeys;
@@ -29,24 +29,22 @@ public final class SessionEndpoints {
     }
 
     public void register(Metrics metrics) {
-        metrics.gauge(MetricsCatalogue.SESSIONS, () -> sessions.figures().sessions());
+        metrics.gauge(MetricsCatalog.SESSIONS, () -> sessions.figures().sessions());
         metrics.counter(
-                MetricsCatalogue.SESSION_RENEWALS, () -> sessions.figures().renewed(), "renewed");
+                MetricsCatalog.SESSION_RENEWALS, () -> sessions.figures().renewed(), "renewed");
         metrics.counter(
-                MetricsCatalogue.SESSION_RENEWALS, () -> sessions.figures().lost(), "lost");
-        metrics.counter(
-                MetricsCatalogue.SESSIONS_ENDED, () -> sessions.figures().closed(), "closed");
-        metrics.counter(
-                MetricsCatalogue.SESSIONS_ENDED, () -> sessions.figures().expired(), "expired");
-        metrics.counter(MetricsCatalogue.EXPIRED_KEYS, () -> sessions.figures().expiredKeys());
-        metrics.gauge(MetricsCatalogue.EXPIRY_BACKLOG, () -> sessions.figures().backlogMillis() / 1000.0);
+                MetricsCatalog.SESSION_RENEWALS, () -> sessions.figures().lost(), "lost");
+        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.figures().closed(), "closed");
+        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.figures().expired(), "expired");
+        metrics.counter(MetricsCatalog.EXPIRED_KEYS, () -> sessions.figures().expiredKeys());
+        metrics.gauge(MetricsCatalog.EXPIRY_BACKLOG, () -> sessions.figures().backlogMillis() / 1000.0);
     }
 
     void open(Exchange exchange) {
         if (exchange.body().length > 0) {
             throw QueryParameters.bad("this route accepts no body: use POST /sessions?ttl=30s&name=NAME");
         }
-        Duration ttl = Lifetimes.ofSession(exchange.parameters());
+        Duration ttl = TtlParameters.ofSession(exchange.parameters());
         String name = name(exchange.parameters().bytes("name").orElse(Bytes.EMPTY));
         if (exchange.handOver()) {
             exchange.answerWhen(
@@ -81,7 +79,7 @@ public final class SessionEndpoints {
 
     void show(Exchange exchange) {
         QueryParameters query = exchange.parameters();
-        Optional<Long> id = Lifetimes.session(query);
+        Optional<Long> id = TtlParameters.session(query);
         if (id.isPresent()) {
             exchange.answerWhen(
                     sessions.describe(exchange.caller(), id.get(), KEYS_MAX + 1),
@@ -100,7 +98,7 @@ public final class SessionEndpoints {
     }
 
     private static long id(Exchange exchange) {
-        return Lifetimes.session(exchange.parameters())
+        return TtlParameters.session(exchange.parameters())
                 .orElseThrow(() -> QueryParameters.bad("query parameter 'session' is missing"));
     }
 
@@ -111,7 +109,7 @@ public final class SessionEndpoints {
     private static SessionResponse withKeys(SessionWithKeys described, Caller caller) {
         List<String> keys = described.keys().stream()
                 .limit(KEYS_MAX)
-                .filter(key -> KvAccess.may(caller, Role.READ, key))
+                .filter(key -> AuthorizingKvService.may(caller, Role.READ, key))
                 .map(key -> TextEncoding.text(key).orElseGet(() -> PercentEncoding.encode(key)))
                 .toList();
         return whole(described.session(), keys, described.keys().size() > KEYS_MAX);

@@ -5,9 +5,9 @@ import io.raftkv.command.Bytes;
 import io.raftkv.http.Exchange;
 import io.raftkv.http.QueryParameters;
 import io.raftkv.metrics.WatchMetrics;
-import io.raftkv.node.watch.Receiver;
 import io.raftkv.node.watch.WatchDelivery;
 import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSpec;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
@@ -20,12 +20,13 @@ import java.util.stream.Stream;
 public final class WatchEndpoint {
     static final String STOPPING = "this node is stopping: use another one";
 
-    private final KvAccess kv;
-    private final SelectorTurns turns;
+    private final AuthorizingKvService kv;
+    private final WatchWriteScheduler turns;
     private final WatchMetrics metrics;
     private final int keySizeBytesMax;
 
-    public WatchEndpoint(KvAccess kv, SelectorTurns turns, WatchMetrics metrics, int keySizeBytesMax) {
+    public WatchEndpoint(
+            AuthorizingKvService kv, WatchWriteScheduler turns, WatchMetrics metrics, int keySizeBytesMax) {
         this.kv = kv;
         this.turns = turns;
         this.metrics = metrics;
@@ -37,7 +38,10 @@ public final class WatchEndpoint {
         Optional<Duration> patience = parameters.patience();
         boolean values = parameters.text("values").isEmpty() || parameters.flag("values");
         WatchRequest request = new WatchRequest(
-                new WatchSpec(range(parameters), values, patience.isPresent() ? WatchJson.OBJECT : WatchJson.LINES),
+                new WatchSpec(
+                        range(parameters),
+                        values,
+                        patience.isPresent() ? WatchJsonFormat.OBJECT : WatchJsonFormat.LINES),
                 parameters.count("after"),
                 parameters.flag("initial"),
                 patience);
@@ -72,7 +76,7 @@ public final class WatchEndpoint {
     }
 
     /** Its one delivery is an ordinary answer, with the limits of those. */
-    private final class LongPoll implements Receiver {
+    private final class LongPoll implements WatchSink {
         private final Exchange exchange;
 
         LongPoll(Exchange exchange) {

@@ -4,8 +4,8 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.http.Exchange;
 import io.raftkv.metrics.StreamEndReason;
 import io.raftkv.metrics.WatchMetrics;
-import io.raftkv.node.watch.Receiver;
 import io.raftkv.node.watch.WatchDelivery;
+import io.raftkv.node.watch.WatchSink;
 import io.raftkv.node.watch.WatchSubscription;
 import io.raftkv.node.watch.WatchTermination;
 import java.nio.ByteBuffer;
@@ -25,7 +25,7 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
  * One answer of {@code GET /watch} that stays open. It begins with the first delivery, so whatever ends the watch before
  * that is an ordinary error with its status. Writes begin on the thread of the socket.
  */
-final class WatchStream implements Receiver {
+final class WatchStream implements WatchSink {
     private static final HttpField LINES = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
     /** Or nginx would collect the lines until its buffer is full. */
     private static final HttpField NOT_BUFFERED = new PreEncodedHttpField("X-Accel-Buffering", "no");
@@ -43,7 +43,7 @@ final class WatchStream implements Receiver {
     private static final int COPIED_BYTES_MAX = 2048;
 
     private final Exchange exchange;
-    private final SelectorTurns turns;
+    private final WatchWriteScheduler turns;
     private final WatchMetrics metrics;
     private final AtomicBoolean over = new AtomicBoolean();
     /** {@code null} until the stream has begun. */
@@ -51,7 +51,7 @@ final class WatchStream implements Receiver {
 
     private final AtomicLong sentBytes = new AtomicLong();
 
-    WatchStream(Exchange exchange, SelectorTurns turns, WatchMetrics metrics) {
+    WatchStream(Exchange exchange, WatchWriteScheduler turns, WatchMetrics metrics) {
         this.exchange = exchange;
         this.turns = turns;
         this.metrics = metrics;
@@ -104,7 +104,7 @@ final class WatchStream implements Receiver {
                 subscription.close();
                 return;
             }
-            write(true, WatchJson.lastLines(ending), subscription, () -> {
+            write(true, WatchJsonFormat.lastLines(ending), subscription, () -> {
                 if (finish(reason(ending.code()))) {
                     exchange.succeeded();
                 }

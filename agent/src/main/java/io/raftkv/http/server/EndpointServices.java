@@ -1,13 +1,13 @@
 package io.raftkv.http.server;
 
-import io.raftkv.history.Chronicle;
+import io.raftkv.history.HistoryRecorder;
 import io.raftkv.node.KvService;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.cluster.LeaseService;
 import io.raftkv.node.expiry.SessionService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.token.TokenService;
-import io.raftkv.node.watch.Watches;
+import io.raftkv.node.watch.WatchHub;
 import java.util.Optional;
 
 /**
@@ -22,5 +22,5 @@ public record EndpointServices(
         LeaseService leases,
         TokenService tokens,
         NodeService node,
-        Optional<Watches> watches,
-        Chronicle chronicle) {}
+        Optional<WatchHub> watches,
+        HistoryRecorder chronicle) {}

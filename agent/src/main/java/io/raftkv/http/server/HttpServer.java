@@ -40,7 +40,7 @@ public final class HttpServer implements AutoCloseable {
             throws IOException {
         QueuedThreadPool pool = JettySetup.threadPool();
         Server server = new Server(pool);
-        ServerAssembly assembly = new ServerAssembly(loaded, services, certificates, metrics);
+        HttpServerAssembler assembly = new HttpServerAssembler(loaded, services, certificates, metrics);
         try {
             // Started early: the client that forwards requests lives on the same threads.
             pool.start();

@@ -4,12 +4,12 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.config.AgentConfig;
 import io.raftkv.config.ListenAddress;
 import io.raftkv.config.WatchConfig;
-import io.raftkv.http.Admission;
+import io.raftkv.http.AdmissionControl;
 import io.raftkv.http.BodyBudget;
 import io.raftkv.http.ClientSocket;
+import io.raftkv.http.JettyTls;
 import io.raftkv.http.PlaintextRejectorFactory;
 import io.raftkv.http.RawTargetConnectionFactory;
-import io.raftkv.http.TlsSetup;
 import io.raftkv.http.endpoint.ListEndpoint;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.SelectionKey;
@@ -80,8 +80,10 @@ public final class JettySetup {
 
     /** Returns the hard limit on HTTP sockets. It leaves a quarter of the file descriptors for storage and Raft. */
     static int socketsMax(int connectionsMax, int streamsMax) {
-        long wanted =
-                (long) connectionsMax + streamsMax + Admission.RESERVED_FOR_MEMBERS + Admission.RESERVED_FOR_OPERATIONS;
+        long wanted = (long) connectionsMax
+                + streamsMax
+                + AdmissionControl.RESERVED_FOR_MEMBERS
+                + AdmissionControl.RESERVED_FOR_OPERATIONS;
         return (int) Math.min(Math.min(wanted, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
     }
 
@@ -92,7 +94,7 @@ public final class JettySetup {
     }
 
     /** @param acceptors threads that wait for connections; with none, those that read take them too */
-    public static ServerConnector connector(Server server, AgentConfig config, Optional<TlsSetup> tls, int acceptors) {
+    public static ServerConnector connector(Server server, AgentConfig config, Optional<JettyTls> tls, int acceptors) {
         server.setStopTimeout(STOP_TIMEOUT.toMillis());
         RawTargetConnectionFactory http =
                 new RawTargetConnectionFactory(configuration(config.limits().maxKeySizeBytes()));
@@ -117,7 +119,7 @@ public final class JettySetup {
     }
 
     /** The first bytes of a connection tell whether it is TLS. If not, it goes to the factory after the detector. */
-    private static ConnectionFactory[] withTls(TlsSetup tls, boolean takesPlain, ConnectionFactory http) {
+    private static ConnectionFactory[] withTls(JettyTls tls, boolean takesPlain, ConnectionFactory http) {
         ConnectionFactory detector =
                 new DetectorConnectionFactory(new SslConnectionFactory(tls.server(), http.getProtocol()));
         return takesPlain

@@ -3,7 +3,7 @@ package io.raftkv.http.server;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.metrics.Metrics;
-import io.raftkv.metrics.MetricsCatalogue;
+import io.raftkv.metrics.MetricsCatalog;
 import io.raftkv.node.NodeService;
 import io.raftkv.node.member.ClusterService;
 import io.raftkv.node.member.PeerStats;
@@ -21,13 +21,13 @@ final class NodeGauges {
     private static final List<String> STATES = List.of("leader", "follower", "candidate", "learner");
 
     private final Metrics metrics;
-    private final Sample<StatsResponse> sample;
-    private final Sample<List<PeerStats>> peers;
+    private final CachedSample<StatsResponse> sample;
+    private final CachedSample<List<PeerStats>> peers;
 
     private NodeGauges(Metrics metrics, NodeService node, ClusterService cluster) {
         this.metrics = metrics;
-        this.sample = new Sample<>(node::stats, System::nanoTime);
-        this.peers = new Sample<>(cluster::peers, System::nanoTime);
+        this.sample = new CachedSample<>(node::stats, System::nanoTime);
+        this.peers = new CachedSample<>(cluster::peers, System::nanoTime);
     }
 
     static void register(Metrics metrics, NodeService node, ClusterService cluster, boolean cacheExpires) {
@@ -35,10 +35,10 @@ final class NodeGauges {
         gauges.storage(cacheExpires);
         gauges.log();
         gauges.raft();
-        metrics.gauge(MetricsCatalogue.DISK_STALL, () -> node.diskStall().toSeconds());
+        metrics.gauge(MetricsCatalog.DISK_STALL, () -> node.diskStall().toSeconds());
         VersionResponse version = node.version();
         metrics.gauge(
-                MetricsCatalogue.BUILD_INFO,
+                MetricsCatalog.BUILD_INFO,
                 () -> 1,
                 known(version.version()),
                 known(version.revision()),
@@ -50,54 +50,54 @@ final class NodeGauges {
     }
 
     private void storage(boolean cacheExpires) {
-        gauge(MetricsCatalogue.STORAGE_KEYS, stats -> stats.store().keyCount());
-        gauge(MetricsCatalogue.STORAGE_VALUE_BYTES, stats -> stats.store().dataBytes());
-        gauge(MetricsCatalogue.CACHE_ENTRIES, stats -> stats.cache().entries());
-        gauge(MetricsCatalogue.CACHE_MAX_ENTRIES, stats -> stats.cache().maxEntries());
-        gauge(MetricsCatalogue.CACHE_BYTES, stats -> stats.cache().bytes());
+        gauge(MetricsCatalog.STORAGE_KEYS, stats -> stats.store().keyCount());
+        gauge(MetricsCatalog.STORAGE_VALUE_BYTES, stats -> stats.store().dataBytes());
+        gauge(MetricsCatalog.CACHE_ENTRIES, stats -> stats.cache().entries());
+        gauge(MetricsCatalog.CACHE_MAX_ENTRIES, stats -> stats.cache().maxEntries());
+        gauge(MetricsCatalog.CACHE_BYTES, stats -> stats.cache().bytes());
         metrics.counter(
-                MetricsCatalogue.CACHE_EVICTIONS,
+                MetricsCatalog.CACHE_EVICTIONS,
                 () -> sample.now().cache().evictions(),
                 cacheExpires ? "mixed" : "size");
-        gauge(MetricsCatalogue.DISK_FREE, stats -> stats.disk().freeBytes());
-        gauge(MetricsCatalogue.DISK_SIZE, stats -> stats.disk().totalBytes());
+        gauge(MetricsCatalog.DISK_FREE, stats -> stats.disk().freeBytes());
+        gauge(MetricsCatalog.DISK_SIZE, stats -> stats.disk().totalBytes());
     }
 
     private void log() {
-        gauge(MetricsCatalogue.WAL_SIZE, stats -> stats.wal().sizeBytes());
-        gauge(MetricsCatalogue.WAL_SEGMENTS, stats -> stats.wal().segments());
-        gauge(MetricsCatalogue.SNAPSHOT_SIZE, stats -> stats.snapshot().lastSizeBytes());
-        gauge(MetricsCatalogue.SNAPSHOT_LAST_INDEX, stats -> stats.snapshot().lastIndex());
+        gauge(MetricsCatalog.WAL_SIZE, stats -> stats.wal().sizeBytes());
+        gauge(MetricsCatalog.WAL_SEGMENTS, stats -> stats.wal().segments());
+        gauge(MetricsCatalog.SNAPSHOT_SIZE, stats -> stats.snapshot().lastSizeBytes());
+        gauge(MetricsCatalog.SNAPSHOT_LAST_INDEX, stats -> stats.snapshot().lastIndex());
         metrics.gauge(
-                MetricsCatalogue.SNAPSHOT_LAST_SUCCESS,
+                MetricsCatalog.SNAPSHOT_LAST_SUCCESS,
                 () -> sample.now().snapshot().lastTimestampMillis() / 1000.0);
     }
 
     private void raft() {
-        gauge(MetricsCatalogue.RAFT_IS_LEADER, stats -> isIn("leader", stats));
+        gauge(MetricsCatalog.RAFT_IS_LEADER, stats -> isIn("leader", stats));
         gauge(
-                MetricsCatalogue.RAFT_HAS_LEADER,
+                MetricsCatalog.RAFT_HAS_LEADER,
                 stats -> known(stats.raft().leader()).equals("unknown") ? 0 : 1);
         for (String state : STATES) {
-            metrics.gauge(MetricsCatalogue.RAFT_STATE, () -> isIn(state, sample.now()), state);
+            metrics.gauge(MetricsCatalog.RAFT_STATE, () -> isIn(state, sample.now()), state);
         }
-        gauge(MetricsCatalogue.RAFT_TERM, stats -> stats.raft().term());
-        gauge(MetricsCatalogue.RAFT_COMMIT_INDEX, stats -> stats.raft().commitIndex());
-        gauge(MetricsCatalogue.RAFT_APPLIED_INDEX, stats -> stats.raft().appliedIndex());
-        gauge(MetricsCatalogue.RAFT_LAST_INDEX, stats -> stats.raft().lastIndex());
-        gauge(MetricsCatalogue.RAFT_LOG_ENTRIES, stats -> stats.raft().logEntries());
+        gauge(MetricsCatalog.RAFT_TERM, stats -> stats.raft().term());
+        gauge(MetricsCatalog.RAFT_COMMIT_INDEX, stats -> stats.raft().commitIndex());
+        gauge(MetricsCatalog.RAFT_APPLIED_INDEX, stats -> stats.raft().appliedIndex());
+        gauge(MetricsCatalog.RAFT_LAST_INDEX, stats -> stats.raft().lastIndex());
+        gauge(MetricsCatalog.RAFT_LOG_ENTRIES, stats -> stats.raft().logEntries());
         gauge(
-                MetricsCatalogue.RAFT_PEERS,
+                MetricsCatalog.RAFT_PEERS,
                 stats -> stats.raft().voters() + stats.raft().nonvoters());
-        gauge(MetricsCatalogue.RAFT_VOTERS, stats -> stats.raft().voters());
-        gauge(MetricsCatalogue.RAFT_FAILURE_TOLERANCE, stats -> stats.raft().tolerates());
-        peers(MetricsCatalogue.RAFT_FOLLOWER_LAG, peer -> toDouble(peer.lag()));
-        peers(MetricsCatalogue.RAFT_FOLLOWER_LAST_CONTACT, peer -> toDouble(peer.lastContactMillis()) / 1e3);
-        peers(MetricsCatalogue.RAFT_PEER_SENT, peer -> peer.sentBytes());
-        peers(MetricsCatalogue.RAFT_PEER_RECEIVED, peer -> peer.receivedBytes());
-        peers(MetricsCatalogue.RAFT_PEER_ERRORS, peer -> peer.failures());
-        peers(MetricsCatalogue.RAFT_PEER_HEARTBEATS, peer -> peer.heartbeats());
-        peers(MetricsCatalogue.RAFT_PEER_HEARTBEAT_SECONDS, peer -> peer.heartbeatNanos() / 1e9);
+        gauge(MetricsCatalog.RAFT_VOTERS, stats -> stats.raft().voters());
+        gauge(MetricsCatalog.RAFT_FAILURE_TOLERANCE, stats -> stats.raft().tolerates());
+        peers(MetricsCatalog.RAFT_FOLLOWER_LAG, peer -> toDouble(peer.lag()));
+        peers(MetricsCatalog.RAFT_FOLLOWER_LAST_CONTACT, peer -> toDouble(peer.lastContactMillis()) / 1e3);
+        peers(MetricsCatalog.RAFT_PEER_SENT, peer -> peer.sentBytes());
+        peers(MetricsCatalog.RAFT_PEER_RECEIVED, peer -> peer.receivedBytes());
+        peers(MetricsCatalog.RAFT_PEER_ERRORS, peer -> peer.failures());
+        peers(MetricsCatalog.RAFT_PEER_HEARTBEATS, peer -> peer.heartbeats());
+        peers(MetricsCatalog.RAFT_PEER_HEARTBEAT_SECONDS, peer -> peer.heartbeatNanos() / 1e9);
     }
 
     private static long isIn(String state, StatsResponse stats) {
@@ -105,7 +105,7 @@ final class NodeGauges {
     }
 
     /** @param value NaN where this node does not know it */
-    private void peers(MetricsCatalogue metric, ToDoubleFunction<PeerStats> value) {
+    private void peers(MetricsCatalog metric, ToDoubleFunction<PeerStats> value) {
         metrics.perPeer(metric, () -> {
             Map<String, Double> byPeer = new TreeMap<>();
             for (PeerStats peer : peers.now()) {
@@ -122,12 +122,12 @@ final class NodeGauges {
         return known == null ? Double.NaN : known;
     }
 
-    private void gauge(MetricsCatalogue metric, ToLongFunction<StatsResponse> value) {
+    private void gauge(MetricsCatalog metric, ToLongFunction<StatsResponse> value) {
         metrics.gauge(metric, () -> value.applyAsLong(sample.now()));
     }
 
     /** Figures that are looked at once for all the gauges of one scrape. */
-    static final class Sample<T> {
+    static final class CachedSample<T> {
         private static final long AGE_NANOS_MAX = 200_000_000;
 
         private final Supplier<T> source;
@@ -135,7 +135,7 @@ final class NodeGauges {
         private T last;
         private long takenNanos;
 
-        Sample(Supplier<T> source, LongSupplier nanoClock) {
+        CachedSample(Supplier<T> source, LongSupplier nanoClock) {
             this.source = source;
             this.nanoClock = nanoClock;
         }

@@ -10,13 +10,15 @@ import java.time.Instant;
  * Opens a new epoch with the data of a member, and with that member as its only voter: for a lone voter that moved,
  * or for the node from which a forced recovery continues.
  */
-record EpochTransition(Identity next, long term) {
+record EpochTransition(StoredIdentity next, long term) {
 
     /** @param now an epoch is the second in which it was opened, see {@link Epochs} */
-    static EpochTransition of(Inspection found, String nodeId, String address, boolean raftEnabled, Instant now) {
-        Identity was = found.identity().orElseThrow();
+    static EpochTransition of(
+            DataDirectoryScan found, String nodeId, String address, boolean raftEnabled, Instant now) {
+        StoredIdentity was = found.identity().orElseThrow();
         long epoch = Epochs.next(Math.max(was.epoch(), found.highestEpoch()), now);
-        Identity next = was.refounded(nodeId, address, raftEnabled, new BootstrapRecord(epoch, found.lastIndex()));
+        StoredIdentity next =
+                was.refounded(nodeId, address, raftEnabled, new BootstrapRecord(epoch, found.lastIndex()));
         // The vote in the old group means nothing to the new one. The term is above every term in which this node
         // voted: if the power fails before the identity is written, the old group must not get a second vote in the
         // same term.

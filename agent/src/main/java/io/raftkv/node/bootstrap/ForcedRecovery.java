@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class ForcedRecovery {
     private final Disk disk;
     private final DataDirectory directory;
-    private final DirectoryReading reading;
+    private final DataDirectoryReport reading;
     private final Optional<EpochTransition> refounding;
     private final LogPosition last;
     private final Instant now;
@@ -29,7 +29,7 @@ public final class ForcedRecovery {
     private ForcedRecovery(
             Disk disk,
             DataDirectory directory,
-            DirectoryReading reading,
+            DataDirectoryReport reading,
             Optional<EpochTransition> refounding,
             LogPosition last,
             Instant now) {
@@ -50,11 +50,11 @@ public final class ForcedRecovery {
             throws StartRefusedException, IOException {
         DataDirectory directory = new DataDirectory(dataDirectory);
         SnapshotStore store = new SnapshotStore(disk, dataDirectory);
-        Inspection found = Inspection.of(disk, directory, store, Optional.empty());
-        DirectoryReading reading = DirectoryReading.of(directory, store.found(), found);
+        DataDirectoryScan found = DataDirectoryScan.of(disk, directory, store, Optional.empty());
+        DataDirectoryReport reading = DataDirectoryReport.of(directory, store.found(), found);
         requireMember(reading);
         LogPosition last = last(found);
-        Identity was = found.identity().orElseThrow();
+        StoredIdentity was = found.identity().orElseThrow();
         requireNotFenced(was);
         if (reading.isLoneVoter()) {
             return new ForcedRecovery(disk, directory, reading, Optional.empty(), last, now);
@@ -69,7 +69,7 @@ public final class ForcedRecovery {
         return new ForcedRecovery(disk, directory, reading, Optional.of(refounding), last, now);
     }
 
-    public DirectoryReading reading() {
+    public DataDirectoryReport reading() {
         return reading;
     }
 
@@ -91,7 +91,7 @@ public final class ForcedRecovery {
      */
     public Path carryOut() throws IOException {
         EpochTransition decided = refounding.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
-        Path kept = new SetAside(disk, directory, now)
+        Path kept = new Quarantine(disk, directory, now)
                 .copy(List.of(
                         directory.raft().resolve(IdentityFile.FILE_NAME),
                         directory.raft().resolve(TermAndVoteFile.FILE_NAME)));
@@ -99,7 +99,7 @@ public final class ForcedRecovery {
         return kept;
     }
 
-    private static void requireMember(DirectoryReading reading) throws StartRefusedException {
+    private static void requireMember(DataDirectoryReport reading) throws StartRefusedException {
         if (reading.refusal().isPresent()) {
             throw new StartRefusedException(
                     "this node would not start, so the cluster cannot continue from it: "
@@ -116,7 +116,7 @@ public final class ForcedRecovery {
         }
     }
 
-    private static void requireNotFenced(Identity was) throws StartRefusedException {
+    private static void requireNotFenced(StoredIdentity was) throws StartRefusedException {
         FenceRecord fence = was.fence();
         if (fence == null) {
             return;
@@ -134,12 +134,12 @@ public final class ForcedRecovery {
                         + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
     }
 
-    private static LogPosition last(Inspection found) {
-        long ofLog = found.log().map(LogFacts::lastIndex).orElse(0L);
+    private static LogPosition last(DataDirectoryScan found) {
+        long ofLog = found.log().map(WalSummary::lastIndex).orElse(0L);
         return found.snapshot()
                 .map(snapshot -> snapshot.manifest().position())
                 .filter(position -> position.index() > ofLog)
                 .orElseGet(() ->
-                        new LogPosition(found.log().map(LogFacts::lastTerm).orElse(0L), ofLog));
+                        new LogPosition(found.log().map(WalSummary::lastTerm).orElse(0L), ofLog));
     }
 }

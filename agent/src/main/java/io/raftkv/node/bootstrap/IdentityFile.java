@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * {@code raft/identity}: JSON with a checksum, so that a file that is half written, edited or mixed from two copies is
  * recognized. Safe for any thread.
  */
-public final class IdentityFile implements FenceMemory {
+public final class IdentityFile implements FenceStore {
     public static final String FILE_NAME = "identity";
 
     private static final int FORMAT_VERSION = 1;
@@ -31,7 +31,7 @@ public final class IdentityFile implements FenceMemory {
     }
 
     /** @return empty when there is no such file */
-    public synchronized Optional<Identity> read() throws CorruptIdentityException, IOException {
+    public synchronized Optional<StoredIdentity> read() throws CorruptIdentityException, IOException {
         Optional<byte[]> content = file.read();
         return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
     }
@@ -47,14 +47,14 @@ public final class IdentityFile implements FenceMemory {
             return false;
         }
         try {
-            Identity found = parse(content.get());
+            StoredIdentity found = parse(content.get());
             return found.instanceId().equals(instanceId) && found.bootCounter() == bootCounter;
         } catch (CorruptIdentityException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private Identity parse(byte[] content) throws CorruptIdentityException, IOException {
+    private StoredIdentity parse(byte[] content) throws CorruptIdentityException, IOException {
         try {
             Stored stored = MAPPER.readValue(content, Stored.class);
             if (stored == null || stored.identity() == null || stored.formatVersion() != FORMAT_VERSION) {
@@ -75,7 +75,7 @@ public final class IdentityFile implements FenceMemory {
     }
 
     /** Replaces the identity; durable when this returns. A failure is final: the node must stop. */
-    public synchronized void write(Identity identity) throws IOException {
+    public synchronized void write(StoredIdentity identity) throws IOException {
         Stored stored = new Stored(FORMAT_VERSION, checksum(identity), identity);
         String json = MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(stored) + "\n";
         file.write(json.getBytes(StandardCharsets.UTF_8));
@@ -92,9 +92,9 @@ public final class IdentityFile implements FenceMemory {
     }
 
     /** A directory that was deleted meanwhile can start nobody, so it has nothing to remember. */
-    private void change(UnaryOperator<Identity> change) throws IOException {
+    private void change(UnaryOperator<StoredIdentity> change) throws IOException {
         try {
-            Optional<Identity> present = read();
+            Optional<StoredIdentity> present = read();
             if (present.isPresent()) {
                 write(change.apply(present.get()));
             }
@@ -103,9 +103,9 @@ public final class IdentityFile implements FenceMemory {
         }
     }
 
-    private static String checksum(Identity identity) throws JsonProcessingException {
+    private static String checksum(StoredIdentity identity) throws JsonProcessingException {
         return Checksum.of(MAPPER.writeValueAsBytes(identity));
     }
 
-    private record Stored(int formatVersion, String crc32c, Identity identity) {}
+    private record Stored(int formatVersion, String crc32c, StoredIdentity identity) {}
 }

@@ -21,7 +21,7 @@ final class MembersOnDisk {
     private MembersOnDisk() {}
 
     /** Base URLs of the others. */
-    static Set<String> urls(AgentConfig config, Inspection found) {
+    static Set<String> urls(AgentConfig config, DataDirectoryScan found) {
         Optional<SnapshotManifest> snapshot = found.snapshot().map(PublishedSnapshot::manifest);
         // The question carries the cluster token, and a nonvoter may be no more than an address that an operator typed.
         boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
@@ -40,7 +40,7 @@ final class MembersOnDisk {
         }
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
         found.log()
-                .flatMap(LogFacts::configuration)
+                .flatMap(WalSummary::configuration)
                 .filter(logged -> logged.index() > snapshotIndex)
                 .ifPresent(logged -> Stream.concat(
                                 logged.members().voters().stream(),

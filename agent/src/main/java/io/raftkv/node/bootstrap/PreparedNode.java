@@ -7,7 +7,7 @@ import io.raftkv.rocks.DisposableState;
 import io.raftkv.rocks.RocksOptions;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotStore;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.wal.RecoveredWal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.Set;
  * What the start rules made of a data directory: everything that an engine needs, already durable.
  *
  * @param lock held until the node has stopped
- * @param identity with the boot counter of this start; its {@link Identity#fence} survives restarts
+ * @param identity with the boot counter of this start; its {@link StoredIdentity#fence} survives restarts
  * @param identityFile remembers a fence
  * @param snapshot to build the state from; empty for a state that begins empty
  * @param wal opened; it begins at or before the entry after {@code snapshot}
@@ -27,7 +27,7 @@ import java.util.Set;
  */
 public record PreparedNode(
         DirectoryLock lock,
-        Identity identity,
+        StoredIdentity identity,
         IdentityFile identityFile,
         SnapshotStore snapshots,
         Optional<PublishedSnapshot> snapshot,
@@ -54,7 +54,7 @@ public record PreparedNode(
         DisposableState state;
         try {
             state = DisposableState.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
-        } catch (KeySpaceFailure e) {
+        } catch (KeySpaceException e) {
             throw refused(e.getMessage());
         }
         Optional<String> contradiction = snapshot.get().manifest().contradiction(state.header());

@@ -3,8 +3,8 @@ package io.raftkv.node.bootstrap;
 import io.raftkv.command.StateHeader;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
-import io.raftkv.rocks.StateSource;
-import io.raftkv.rocks.StoredKeySpace;
+import io.raftkv.rocks.CheckpointFiles;
+import io.raftkv.rocks.CheckpointableKeySpace;
 import io.raftkv.snapshot.FileDigest;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotFileEntry;
@@ -13,7 +13,7 @@ import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.snapshot.SnapshotVerification;
 import io.raftkv.statemachine.ClockRecord;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import io.raftkv.statemachine.KeySpaceView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,8 +44,8 @@ public final class SnapshotPublisher {
     }
 
     /** What to build a state from this snapshot with. */
-    public static StateSource source(PublishedSnapshot snapshot) {
-        return new StateSource(
+    public static CheckpointFiles source(PublishedSnapshot snapshot) {
+        return new CheckpointFiles(
                 snapshot.directory(),
                 snapshot.manifest().files().stream()
                         .map(SnapshotFileEntry::name)
@@ -56,9 +56,10 @@ public final class SnapshotPublisher {
      * Publishes a snapshot of what is applied now or a little later.
      *
      * @return the snapshot; the existing one if nothing was applied since
-     * @throws KeySpaceFailure if RocksDB failed
+     * @throws KeySpaceException if RocksDB failed
      */
-    public synchronized PublishedSnapshot create(StoredKeySpace state, SnapshotOrigin origin) throws IOException {
+    public synchronized PublishedSnapshot create(CheckpointableKeySpace state, SnapshotOrigin origin)
+            throws IOException {
         long startNanos = System.nanoTime();
         PublishedSnapshot published = staged(staging -> {
             state.checkpoint(staging);
@@ -81,18 +82,19 @@ public final class SnapshotPublisher {
      *
      * @throws SnapshotInvalidException if it is not what its manifest says; nothing was published
      */
-    public synchronized PublishedSnapshot adopt(StoredKeySpace keySpace, Path received) throws IOException {
+    public synchronized PublishedSnapshot adopt(CheckpointableKeySpace keySpace, Path received) throws IOException {
         SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, received);
         PublishedSnapshot published = staged(staging -> adopt(keySpace, received, manifest, staging));
         log.info("snapshot adopted path={} index={}", published.directory(), manifest.index());
         return published;
     }
 
-    private PublishedSnapshot adopt(StoredKeySpace keySpace, Path received, SnapshotManifest manifest, Path staging)
+    private PublishedSnapshot adopt(
+            CheckpointableKeySpace keySpace, Path received, SnapshotManifest manifest, Path staging)
             throws IOException {
         disk.createDirectories(staging);
         for (SnapshotFileEntry entry : manifest.files()) {
-            StateSource.transfer(disk, received, staging, entry.name());
+            CheckpointFiles.transfer(disk, received, staging, entry.name());
             force(staging.resolve(entry.name()));
             if (!FileDigest.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
                 throw new SnapshotInvalidException(
@@ -104,18 +106,18 @@ public final class SnapshotPublisher {
             if (contradiction.isPresent()) {
                 throw new SnapshotInvalidException(received, contradiction.get());
             }
-        } catch (KeySpaceFailure e) {
+        } catch (KeySpaceException e) {
             throw new SnapshotInvalidException(received, e.getMessage());
         }
         return store.publish(staging, manifest);
     }
 
-    private interface Building {
+    private interface StagingAction {
         PublishedSnapshot in(Path staging) throws IOException;
     }
 
     /** An unfinished snapshot is deleted at once, because a full disk may be the reason why it is unfinished. */
-    private PublishedSnapshot staged(Building building) throws IOException {
+    private PublishedSnapshot staged(StagingAction building) throws IOException {
         Path staging = store.newStaging();
         try {
             return building.in(staging);
@@ -130,7 +132,7 @@ public final class SnapshotPublisher {
     }
 
     private static SnapshotManifest manifest(
-            StoredKeySpace keySpace, Path staging, SnapshotOrigin origin, List<SnapshotFileEntry> files) {
+            CheckpointableKeySpace keySpace, Path staging, SnapshotOrigin origin, List<SnapshotFileEntry> files) {
         // Read from the checkpoint, never noted before it, because the state continues to change while it is made.
         try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();

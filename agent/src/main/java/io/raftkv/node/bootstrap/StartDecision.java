@@ -9,10 +9,10 @@ sealed interface StartDecision {
     String text();
 
     /** Calls the matching case. A new decision compiles only when all code that carries out decisions handles it. */
-    <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException;
+    <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException;
 
     /** One branch per decision. */
-    interface Cases<R> {
+    interface Visitor<R> {
         R resume(Resume decision) throws StartRefusedException, IOException, InterruptedException;
 
         R found(Found decision) throws StartRefusedException, IOException, InterruptedException;
@@ -27,29 +27,30 @@ sealed interface StartDecision {
     /** This node is a member and continues where it stopped. Sets aside the snapshots that it does not use. */
     record Resume(String text) implements StartDecision {
         @Override
-        public <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException {
+        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
             return cases.resume(this);
         }
     }
 
     /** Opens a new epoch as its only voter. */
-    record Found(StartDecision.Found.Basis basis, StartDecision.Found.Log log, String text) implements StartDecision {
+    record Found(StartDecision.Found.InitialState basis, StartDecision.Found.WalAction log, String text)
+            implements StartDecision {
         /** What the state starts with. */
-        enum Basis {
+        enum InitialState {
             EMPTY,
             /** The chosen one; the others are set aside. */
             SNAPSHOT
         }
 
         /** What happens to {@code *.wal}. */
-        enum Log {
+        enum WalAction {
             NONE_FOUND,
             REPLAYED,
             SET_ASIDE
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException {
+        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
             return cases.found(this);
         }
     }
@@ -57,7 +58,7 @@ sealed interface StartDecision {
     /** Asks to become a member of a cluster that exists. Local snapshots and log are set aside. */
     record Join(String text) implements StartDecision {
         @Override
-        public <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException {
+        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
             return cases.join(this);
         }
     }
@@ -65,7 +66,7 @@ sealed interface StartDecision {
     /** A lone voter whose address, name or mode changed opens a new epoch with all its data. */
     record Refound(String text) implements StartDecision {
         @Override
-        public <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException {
+        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
             return cases.refound(this);
         }
     }
@@ -78,7 +79,7 @@ sealed interface StartDecision {
         }
 
         @Override
-        public <R> R accept(Cases<R> cases) throws StartRefusedException, IOException, InterruptedException {
+        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
             return cases.refuse(this);
         }
     }

@@ -26,9 +26,9 @@ public interface StartEnvironment {
 
         @Override
         public BootstrapCheckResult askBeforeFounding(
-                AgentConfig config, ClusterContacts contacts, String version, Inspection found)
+                AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found)
                 throws IOException, InterruptedException {
-            return FoundingProbe.ask(config, contacts, version, found);
+            return BootstrapCheck.ask(config, contacts, version, found);
         }
 
         @Override
@@ -52,7 +52,7 @@ public interface StartEnvironment {
 
     /** What others know of this node before it founds. */
     BootstrapCheckResult askBeforeFounding(
-            AgentConfig config, ClusterContacts contacts, String version, Inspection found)
+            AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found)
             throws IOException, InterruptedException;
 
     Instant now();

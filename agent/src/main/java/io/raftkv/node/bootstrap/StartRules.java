@@ -1,8 +1,8 @@
 package io.raftkv.node.bootstrap;
 
 import io.raftkv.node.bootstrap.StartDecision.Found;
-import io.raftkv.node.bootstrap.StartDecision.Found.Basis;
-import io.raftkv.node.bootstrap.StartDecision.Found.Log;
+import io.raftkv.node.bootstrap.StartDecision.Found.InitialState;
+import io.raftkv.node.bootstrap.StartDecision.Found.WalAction;
 import io.raftkv.node.bootstrap.StartDecision.Join;
 import io.raftkv.node.bootstrap.StartDecision.Refound;
 import io.raftkv.node.bootstrap.StartDecision.Refuse;
@@ -15,12 +15,12 @@ import java.nio.file.Path;
  * comes earlier: here, only the chosen one counts.
  */
 final class StartRules {
-    private final FilesFound files;
+    private final DataDirectoryStatus files;
     private final StartSettings settings;
     private final BootstrapCheckResult answers;
     private final String nodeId;
 
-    private StartRules(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
+    private StartRules(DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
         this.files = files;
         this.settings = settings;
         this.answers = answers;
@@ -28,7 +28,8 @@ final class StartRules {
     }
 
     /** @param nodeId for the remedies, which are commands that can be typed */
-    static StartDecision decide(FilesFound files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
+    static StartDecision decide(
+            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
         return new StartRules(files, settings, answers, nodeId).decision();
     }
 
@@ -148,7 +149,7 @@ final class StartRules {
     private StartDecision founding() {
         if (files.snapshots() != SnapshotDirStatus.ABSENT) {
             return new Found(
-                    Basis.SNAPSHOT,
+                    InitialState.SNAPSHOT,
                     log(),
                     "rule 3: this node bootstraps a new epoch from a snapshot; " + files.snapshotsText() + "; "
                             + logText());
@@ -158,11 +159,13 @@ final class StartRules {
                 files.movedAway()
                         .map(StartRules::emptyRestore)
                         .orElseGet(() -> new Found(
-                                Basis.EMPTY, Log.NONE_FOUND, "rule 3: this node bootstraps an empty cluster"));
+                                InitialState.EMPTY,
+                                WalAction.NONE_FOUND,
+                                "rule 3: this node bootstraps an empty cluster"));
             case CONTIGUOUS ->
                 new Found(
-                        Basis.EMPTY,
-                        Log.REPLAYED,
+                        InitialState.EMPTY,
+                        WalAction.REPLAYED,
                         "rule 7: this node bootstraps a new epoch from its log; " + logText());
             case FOREIGN, DAMAGED, NOT_CONTIGUOUS ->
                 new Refuse(
@@ -197,11 +200,11 @@ final class StartRules {
                         + " into the data directory, then remove set-aside/moving/");
     }
 
-    private Log log() {
+    private WalAction log() {
         return switch (files.wal()) {
-            case ABSENT -> Log.NONE_FOUND;
-            case CONTIGUOUS -> Log.REPLAYED;
-            case FOREIGN, DAMAGED, NOT_CONTIGUOUS -> Log.SET_ASIDE;
+            case ABSENT -> WalAction.NONE_FOUND;
+            case CONTIGUOUS -> WalAction.REPLAYED;
+            case FOREIGN, DAMAGED, NOT_CONTIGUOUS -> WalAction.SET_ASIDE;
         };
     }
 

@@ -9,7 +9,7 @@ record StartupContext(
         AgentConfig config,
         StartEnvironment environment,
         Disk disk,
-        ClusterContacts contacts,
+        PeerClient contacts,
         String version,
         WalListener walListener,
         StartupWaitListener waiting) {

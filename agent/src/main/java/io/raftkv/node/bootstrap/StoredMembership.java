@@ -14,10 +14,11 @@ final class StoredMembership {
     private StoredMembership() {}
 
     /** Empty for a node that joined and has not received anything yet. */
-    static GroupConfiguration of(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
+    static GroupConfiguration of(
+            StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
         Optional<LoggedConfiguration> logged = log.filter(facts -> facts.lastIndex() >= snapshotIndex)
-                .flatMap(LogFacts::configuration)
+                .flatMap(WalSummary::configuration)
                 .filter(found -> found.index() > identity.foundingIndex());
         if (logged.isPresent()) {
             return logged.get().members();
@@ -31,7 +32,7 @@ final class StoredMembership {
     }
 
     /** Whether a member is the only voter of its group, as far as its own disk knows. */
-    static boolean isLoneVoter(Identity identity, Optional<LogFacts> log, Optional<SnapshotManifest> snapshot) {
+    static boolean isLoneVoter(StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
         GroupConfiguration members = of(identity, log, snapshot);
         List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
         return members.voters().equals(self)

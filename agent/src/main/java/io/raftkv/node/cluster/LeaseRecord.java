@@ -3,7 +3,7 @@ package io.raftkv.node.cluster;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Condition;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.OperationLeases.OperationLease;
+import io.raftkv.node.cluster.OperationLeaseService.OperationLease;
 
 /** The record of the {@link OperationLease}. */
 public final class LeaseRecord extends SingleRecordCache<OperationLease> {
@@ -14,7 +14,7 @@ public final class LeaseRecord extends SingleRecordCache<OperationLease> {
     }
 
     public static Mutation put(OperationLease lease) {
-        return new Mutation.Put(KEY, SystemRecords.encode(lease));
+        return new Mutation.Put(KEY, SystemRecordCache.encode(lease));
     }
 
     static Condition unchanged(VersionedRecord<OperationLease> since) {

@@ -1,8 +1,8 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.statemachine.KeyRange;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * The member records and tombstones of the state, as applied on this node. Readers see an immutable copy and never
  * wait; the apply thread replaces it.
  */
-public final class MemberDirectory implements SystemRecords {
+public final class MemberDirectory implements SystemRecordCache {
     private static final String MEMBER_PREFIX = "member/";
     private static final String TOMBSTONE_PREFIX = "tombstone/";
 
@@ -48,12 +48,12 @@ public final class MemberDirectory implements SystemRecords {
     public synchronized void load(KeySpaceReader reader) {
         Map<String, VersionedRecord<MemberRecord>> members = new TreeMap<>();
         Map<String, VersionedRecord<MemberTombstone>> tombstones = new TreeMap<>();
-        reader.scan(Space.SYSTEM, KeyRange.prefix(Bytes.utf8(MEMBER_PREFIX)), false, (key, value) -> {
-            members.put(idOf(key, MEMBER_PREFIX), SystemRecords.decode(value, MemberRecord.class));
+        reader.scan(KeyNamespace.SYSTEM, KeyRange.prefix(Bytes.utf8(MEMBER_PREFIX)), false, (key, value) -> {
+            members.put(idOf(key, MEMBER_PREFIX), SystemRecordCache.decode(value, MemberRecord.class));
             return true;
         });
-        reader.scan(Space.SYSTEM, KeyRange.prefix(Bytes.utf8(TOMBSTONE_PREFIX)), false, (key, value) -> {
-            tombstones.put(idOf(key, TOMBSTONE_PREFIX), SystemRecords.decode(value, MemberTombstone.class));
+        reader.scan(KeyNamespace.SYSTEM, KeyRange.prefix(Bytes.utf8(TOMBSTONE_PREFIX)), false, (key, value) -> {
+            tombstones.put(idOf(key, TOMBSTONE_PREFIX), SystemRecordCache.decode(value, MemberTombstone.class));
             return true;
         });
         contents = new MemberRecords(members, tombstones);
@@ -73,11 +73,11 @@ public final class MemberDirectory implements SystemRecords {
     }
 
     public static Mutation put(MemberRecord member) {
-        return new Mutation.Put(memberKey(member.nodeId()), SystemRecords.encode(member));
+        return new Mutation.Put(memberKey(member.nodeId()), SystemRecordCache.encode(member));
     }
 
     public static Mutation put(MemberTombstone tombstone) {
-        return new Mutation.Put(tombstoneKey(tombstone.nodeId()), SystemRecords.encode(tombstone));
+        return new Mutation.Put(tombstoneKey(tombstone.nodeId()), SystemRecordCache.encode(tombstone));
     }
 
     public static Mutation delete(String nodeId) {
@@ -104,7 +104,7 @@ public final class MemberDirectory implements SystemRecords {
         if (value == null) {
             into.remove(id);
         } else {
-            into.put(id, SystemRecords.decode(value, type));
+            into.put(id, SystemRecordCache.decode(value, type));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.api.node.NodeDescription;
-import io.raftkv.node.bootstrap.OwnFormats;
+import io.raftkv.node.bootstrap.AgentFormats;
 import io.raftkv.raft.PeerAddress;
 import java.util.UUID;
 
@@ -23,7 +23,7 @@ public record NodeIdentity(
         String version) {
     /** As others hear it. */
     public NodeDescription description() {
-        return new NodeDescription(nodeId, address.toString(), http, instanceId, bootId, version, OwnFormats.READ);
+        return new NodeDescription(nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READ);
     }
 
     /** {@code <cluster id>/<epoch>}. */

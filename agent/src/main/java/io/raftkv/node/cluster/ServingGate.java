@@ -1,7 +1,7 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -15,11 +15,11 @@ import java.util.function.Predicate;
  */
 public final class ServingGate {
 
-    private volatile Map<NotServingReason, Problem> closed = Map.of();
+    private volatile Map<NotServingReason, HealthProblem> closed = Map.of();
 
     /** Closes the gate; a later problem for the same reason replaces the earlier. */
-    public synchronized void close(NotServingReason reason, Problem problem) {
-        Map<NotServingReason, Problem> next = new EnumMap<>(NotServingReason.class);
+    public synchronized void close(NotServingReason reason, HealthProblem problem) {
+        Map<NotServingReason, HealthProblem> next = new EnumMap<>(NotServingReason.class);
         next.putAll(closed);
         next.put(reason, problem);
         closed = next;
@@ -27,7 +27,7 @@ public final class ServingGate {
 
     /** Takes one reason away; the gate is open when none is left. */
     public synchronized void open(NotServingReason reason) {
-        Map<NotServingReason, Problem> next = new EnumMap<>(NotServingReason.class);
+        Map<NotServingReason, HealthProblem> next = new EnumMap<>(NotServingReason.class);
         next.putAll(closed);
         next.remove(reason);
         closed = next.isEmpty() ? Map.of() : next;
@@ -44,11 +44,12 @@ public final class ServingGate {
 
     /** What a client must be answered with, empty while the node serves. */
     public Optional<ApiException> refusal() {
-        Map<NotServingReason, Problem> now = closed;
+        Map<NotServingReason, HealthProblem> now = closed;
         if (now.isEmpty()) {
             return Optional.empty();
         }
-        Map.Entry<NotServingReason, Problem> first = now.entrySet().iterator().next();
+        Map.Entry<NotServingReason, HealthProblem> first =
+                now.entrySet().iterator().next();
         return Optional.of(
                 new ApiException(first.getKey().code(), first.getValue().text()));
     }
@@ -72,8 +73,8 @@ public final class ServingGate {
     }
 
     /** Why it is closed, or only what somebody has to act on. */
-    public List<Problem> problems(boolean faultsOnly) {
-        List<Problem> problems = new ArrayList<>();
+    public List<HealthProblem> problems(boolean faultsOnly) {
+        List<HealthProblem> problems = new ArrayList<>();
         closed.forEach((reason, problem) -> {
             if (reason.fault() || !faultsOnly) {
                 problems.add(problem);

@@ -1,12 +1,12 @@
 package io.raftkv.node.cluster;
 
 import io.raftkv.command.Bytes;
-import io.raftkv.command.Space;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
 
 /** A record that there is only one of. Reads see what this node has applied, and never wait. */
-public abstract class SingleRecordCache<T> implements SystemRecords {
+public abstract class SingleRecordCache<T> implements SystemRecordCache {
     private final Bytes recordKey;
     private final Class<T> type;
     private final VersionedRecord<T> absent;
@@ -25,7 +25,7 @@ public abstract class SingleRecordCache<T> implements SystemRecords {
 
     @Override
     public void load(KeySpaceReader reader) {
-        follow(reader.get(Space.SYSTEM, recordKey));
+        follow(reader.get(KeyNamespace.SYSTEM, recordKey));
     }
 
     @Override
@@ -36,6 +36,6 @@ public abstract class SingleRecordCache<T> implements SystemRecords {
     }
 
     private void follow(StoredValue value) {
-        current = value == null ? absent : SystemRecords.decode(value, type);
+        current = value == null ? absent : SystemRecordCache.decode(value, type);
     }
 }

@@ -18,7 +18,7 @@ final class ExpiredKeyBatch {
     }
 
     boolean isFull() {
-        return keys.size() >= DueKeys.KEYS_MAX || bytes >= DueKeys.BYTES_MAX;
+        return keys.size() >= ExpiredKeyScanner.KEYS_MAX || bytes >= ExpiredKeyScanner.BYTES_MAX;
     }
 
     /** For how long the first of them has been due. */

@@ -4,14 +4,14 @@ import io.raftkv.api.cluster.RecordedMatchIndex;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.SingleRecordCache;
-import io.raftkv.node.cluster.SystemRecords;
-import io.raftkv.node.fencing.LogReach.MemberReach;
-import io.raftkv.node.fencing.LogReach.Reached;
+import io.raftkv.node.cluster.SystemRecordCache;
+import io.raftkv.node.fencing.MatchIndexRecorder.MatchIndexes;
+import io.raftkv.node.fencing.MatchIndexRecorder.MemberMatchIndex;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.statemachine.StoredValue;
 import io.raftkv.wal.Wal;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The newest of these records that this node holds. Safe for any thread. */
-public final class MatchIndexStore extends SingleRecordCache<Reached> {
+public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
     private static final Bytes KEY = Bytes.utf8("reach");
     /** More than a second's writes, in which there is a record. */
     private static final long ENTRIES_SEARCHED_MAX = 50_000;
@@ -35,7 +35,7 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
     private static final long BYTES_SEARCHED_MAX = 256L << 20;
 
     /** What the log held at the start behind the state of the last snapshot, which is where each start begins. */
-    private volatile Reached ahead = Reached.NOTHING;
+    private volatile MatchIndexes ahead = MatchIndexes.NOTHING;
 
     /** Base URLs in that record, and in the members' records after it. */
     private volatile Set<String> named = Set.of();
@@ -43,19 +43,19 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
     private volatile long lastIndexAtStart;
 
     public MatchIndexStore() {
-        super(KEY, Reached.class, Reached.NOTHING);
+        super(KEY, MatchIndexes.class, MatchIndexes.NOTHING);
     }
 
     /** How far the log of the member at this address has reached at least; 0 when this node does not know. */
     public long of(PeerAddress address) {
-        return newest().of(address.toString()).map(MemberReach::index).orElse(0L);
+        return newest().of(address.toString()).map(MemberMatchIndex::index).orElse(0L);
     }
 
     /** How far the log in the member's present data directory has reached at least; 0 when that is not known. */
     public long of(MemberRecord member) {
         return newest().of(member.address())
                 .filter(reached -> reached.instanceId().equals(member.instanceId()))
-                .map(MemberReach::index)
+                .map(MemberMatchIndex::index)
                 .orElse(0L);
     }
 
@@ -70,7 +70,7 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
 
     /** Base URLs of all members, as far as this node knows. */
     Set<String> urls() {
-        return Stream.concat(newest().members().stream().map(MemberReach::http), named.stream())
+        return Stream.concat(newest().members().stream().map(MemberMatchIndex::http), named.stream())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
     }
@@ -80,8 +80,8 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
         return appliedIndex < lastIndexAtStart ? named : Set.of();
     }
 
-    private Reached newest() {
-        Reached applied = current().value();
+    private MatchIndexes newest() {
+        MatchIndexes applied = current().value();
         return ahead.committed() > applied.committed() ? ahead : applied;
     }
 
@@ -103,7 +103,7 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
             Optional<Mutation.Put> found =
                     puts.stream().filter(put -> put.key().equals(KEY)).findFirst();
             if (found.isPresent()) {
-                ahead = decoded(found.get(), Reached.class);
+                ahead = decoded(found.get(), MatchIndexes.class);
                 ahead.members().forEach(member -> urls.add(member.http()));
                 break;
             }
@@ -115,7 +115,7 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
 
     private static List<Mutation.Put> systemPuts(WalEntry entry) {
         return CommandCodec.decode(entry.payload()).commands().stream()
-                .filter(command -> command instanceof Command.Write write && write.space() == Space.SYSTEM)
+                .filter(command -> command instanceof Command.Write write && write.space() == KeyNamespace.SYSTEM)
                 .flatMap(command -> ((Command.Write) command).mutations().stream())
                 .filter(Mutation.Put.class::isInstance)
                 .map(Mutation.Put.class::cast)
@@ -123,10 +123,10 @@ public final class MatchIndexStore extends SingleRecordCache<Reached> {
     }
 
     private static <T> T decoded(Mutation.Put put, Class<T> type) {
-        return SystemRecords.decode(new StoredValue(0, put.value()), type).value();
+        return SystemRecordCache.decode(new StoredValue(0, put.value()), type).value();
     }
 
-    public static Mutation put(Reached reached) {
-        return new Mutation.Put(KEY, SystemRecords.encode(reached));
+    public static Mutation put(MatchIndexes reached) {
+        return new Mutation.Put(KEY, SystemRecordCache.encode(reached));
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /** The last hello of every other agent, and when it came. For display only: no decision depends on it alone. */
 public final class PeerHelloCache {
-    private final Map<String, Heard> byId = new ConcurrentHashMap<>();
+    private final Map<String, ReceivedHello> byId = new ConcurrentHashMap<>();
     private final LongSupplier nanoClock;
 
     public PeerHelloCache(LongSupplier nanoClock) {
@@ -17,17 +17,18 @@ public final class PeerHelloCache {
     }
 
     /** @param newest the life of the hello, or a later one that has called since */
-    private record Heard(PeerHello hello, long atNanos, Life newest) {
+    private record ReceivedHello(PeerHello hello, long atNanos, Incarnation newest) {
         boolean isReplaced() {
             return newest.bootId() != hello.bootId();
         }
     }
 
     /** @param firstNanos when this life of a process was first heard */
-    private record Life(long bootId, long firstNanos) {}
+    private record Incarnation(long bootId, long firstNanos) {}
 
     public void heard(PeerHello hello) {
-        byId.compute(hello.nodeId(), (id, last) -> new Heard(hello, nanoClock.getAsLong(), lifeOf(hello, last)));
+        byId.compute(
+                hello.nodeId(), (id, last) -> new ReceivedHello(hello, nanoClock.getAsLong(), lifeOf(hello, last)));
     }
 
     /**
@@ -38,14 +39,14 @@ public final class PeerHelloCache {
         byId.computeIfPresent(
                 caller.nodeId(),
                 (id, last) -> caller.bootId() > last.hello().bootId()
-                        ? new Heard(last.hello(), last.atNanos(), lifeOf(caller, last))
+                        ? new ReceivedHello(last.hello(), last.atNanos(), lifeOf(caller, last))
                         : last);
     }
 
-    private Life lifeOf(PeerHello hello, Heard last) {
+    private Incarnation lifeOf(PeerHello hello, ReceivedHello last) {
         return last != null && last.newest().bootId() == hello.bootId()
                 ? last.newest()
-                : new Life(hello.bootId(), nanoClock.getAsLong());
+                : new Incarnation(hello.bootId(), nanoClock.getAsLong());
     }
 
     /**
@@ -53,7 +54,7 @@ public final class PeerHelloCache {
      * say it, or has not answered since its start, has run since it was first heard.
      */
     public Duration uptime(String nodeId) {
-        Heard heard = byId.get(nodeId);
+        ReceivedHello heard = byId.get(nodeId);
         if (heard == null) {
             return Duration.ZERO;
         }
@@ -66,7 +67,7 @@ public final class PeerHelloCache {
 
     /** The last introduction of a node, if it is not older than {@code maxAge}. */
     public Optional<PeerHello> recent(String nodeId, Duration maxAge) {
-        Heard heard = byId.get(nodeId);
+        ReceivedHello heard = byId.get(nodeId);
         return heard == null || nanoClock.getAsLong() - heard.atNanos() > maxAge.toNanos()
                 ? Optional.empty()
                 : Optional.of(heard.hello());

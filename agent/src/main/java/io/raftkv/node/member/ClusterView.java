@@ -11,8 +11,8 @@ import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
+import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.MatchIndexStore;
-import io.raftkv.node.fencing.PeerExchange;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -179,7 +179,7 @@ public final class ClusterView {
 
     /** What a node recently said of itself. */
     Optional<PeerHello> heard(PeerAddress peer) {
-        return peers.recent(idOf(peer), PeerExchange.HEARD_WITHIN);
+        return peers.recent(idOf(peer), HelloSender.HEARD_WITHIN);
     }
 
     /** Ids of the members that may still need the log of this node: they are silent, or have not caught up. */

@@ -2,19 +2,19 @@ package io.raftkv.node.member;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Formats;
+import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.JoinResponse;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.api.node.VersionResponse;
 import io.raftkv.command.Condition;
 import io.raftkv.node.bootstrap.ReplaceRemedy;
-import io.raftkv.node.cluster.CommonFormats;
-import io.raftkv.node.cluster.ConfigurationChanges;
+import io.raftkv.node.cluster.FormatNegotiation;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecords;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.EngineStatus;
@@ -43,7 +43,7 @@ public final class JoinProcedure {
     private final NodeIdentity self;
     private final boolean raftEnabled;
     private final MemberDirectory directory;
-    private final ConfigurationChanges changes;
+    private final MembershipWriter changes;
     private final PeerProbe others;
     private final Supplier<Map<String, Integer>> written;
     /** What each was told last. */
@@ -57,7 +57,7 @@ public final class JoinProcedure {
             NodeIdentity self,
             boolean raftEnabled,
             MemberDirectory directory,
-            ConfigurationChanges changes,
+            MembershipWriter changes,
             PeerProbe others,
             Supplier<Map<String, Integer>> written) {
         this.self = self;
@@ -103,9 +103,9 @@ public final class JoinProcedure {
         MemberRecords contents = directory.contents();
         refuseNamesake(request, contents);
         refuseContradiction(request, contents);
-        Formats reads = request.reads() == null ? Formats.NOT_ANNOUNCED : request.reads();
+        SupportedFormats reads = request.reads() == null ? SupportedFormats.NOT_ANNOUNCED : request.reads();
         if (Boolean.TRUE.equals(request.auto())) { // an operator cannot know, and the node will ask by itself
-            CommonFormats.require(written.get(), request.nodeId(), request.version(), reads);
+            FormatNegotiation.require(written.get(), request.nodeId(), request.version(), reads);
         }
         String warning = contents.members().containsKey(request.nodeId()) ? null : refuseForeigner(request, address);
 

@@ -5,8 +5,8 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
-import io.raftkv.node.cluster.LeaderDuties;
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
@@ -29,20 +29,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership to another voter, and waits until that one has committed an entry in its term: only then can
- * clients write again. Runs on the thread of {@link LeaderDuties}, which has nothing else to do in the meantime.
+ * clients write again. Runs on the thread of {@link LeaderExecutor}, which has nothing else to do in the meantime.
  */
 public final class LeadershipTransfer {
     private static final Logger log = LoggerFactory.getLogger(LeadershipTransfer.class);
 
     private final RaftEngine engine;
     private final ClusterView view;
-    private final Leadership leadership;
+    private final LeaderTracker leadership;
     private final Duration contactWindow;
     private final Duration timeout;
     private volatile long gainedAtNanos = System.nanoTime();
 
     public LeadershipTransfer(
-            RaftEngine engine, ClusterView view, Leadership leadership, Duration contactWindow, Duration timeout) {
+            RaftEngine engine, ClusterView view, LeaderTracker leadership, Duration contactWindow, Duration timeout) {
         this.engine = engine;
         this.view = view;
         this.leadership = leadership;
@@ -119,7 +119,7 @@ public final class LeadershipTransfer {
                         .map(voter -> silent.contains(voter.id()) ? voter.silent() : voter)
                         .toList();
             }
-            LeaderDuties.pause();
+            LeaderExecutor.pause();
         }
     }
 
@@ -194,7 +194,7 @@ public final class LeadershipTransfer {
                 throw new ApiException(
                         ErrorCode.CONFLICT, view.idOf(target) + " does not respond: the leader has not changed");
             }
-            LeaderDuties.pause();
+            LeaderExecutor.pause();
         }
     }
 
@@ -215,7 +215,7 @@ public final class LeadershipTransfer {
         } catch (TimeoutException e) {
             throw notInTime(target);
         } catch (InterruptedException e) {
-            throw LeaderDuties.interrupted();
+            throw LeaderExecutor.interrupted();
         }
     }
 
@@ -243,7 +243,7 @@ public final class LeadershipTransfer {
                         ErrorCode.OUTCOME_UNKNOWN,
                         "leadership was offered to " + view.idOf(target) + ", which no longer responds");
             }
-            LeaderDuties.pause();
+            LeaderExecutor.pause();
         }
         throw notInTime(target);
     }

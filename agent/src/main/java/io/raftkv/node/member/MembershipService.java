@@ -12,43 +12,43 @@ import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.cluster.TransferResponse;
-import io.raftkv.node.cluster.LeaderDuties;
-import io.raftkv.node.cluster.Leadership;
-import io.raftkv.node.cluster.OperationLeases;
+import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.node.cluster.OperationLeaseService;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.PeerVerification;
+import io.raftkv.node.fencing.HelloVerifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** {@link ClusterService} of a running node: views at once, changes one after the other on {@link LeaderDuties}. */
+/** {@link ClusterService} of a running node: views at once, changes one after the other on {@link LeaderExecutor}. */
 public final class MembershipService implements ClusterService {
     private final ClusterView view;
     private final ServingGate gate;
-    private final Leadership leadership;
-    private final LeaderDuties duties;
+    private final LeaderTracker leadership;
+    private final LeaderExecutor duties;
     private final JoinProcedure joining;
     private final RemoveProcedure removal;
     private final PromoteProcedure promotion;
     private final LeadershipTransfer transfer;
-    private final Introductions introductions;
-    private final PeerVerification askingBack;
-    private final OperationLeases leases;
+    private final HelloHandler introductions;
+    private final HelloVerifier askingBack;
+    private final OperationLeaseService leases;
 
     public MembershipService(
             ClusterView view,
             ServingGate gate,
-            Leadership leadership,
-            LeaderDuties duties,
+            LeaderTracker leadership,
+            LeaderExecutor duties,
             JoinProcedure joining,
             RemoveProcedure removal,
             PromoteProcedure promotion,
             LeadershipTransfer transfer,
-            Introductions introductions,
-            PeerVerification askingBack,
-            OperationLeases leases) {
+            HelloHandler introductions,
+            HelloVerifier askingBack,
+            OperationLeaseService leases) {
         this.view = view;
         this.gate = gate;
         this.leadership = leadership;

@@ -5,10 +5,10 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.cluster.PromoteRequest;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.command.Condition;
-import io.raftkv.node.cluster.ConfigurationChanges;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
@@ -28,9 +28,9 @@ public final class PromoteProcedure {
     private static final Logger log = LoggerFactory.getLogger(PromoteProcedure.class);
 
     private final MemberDirectory directory;
-    private final ConfigurationChanges changes;
+    private final MembershipWriter changes;
 
-    public PromoteProcedure(MemberDirectory directory, ConfigurationChanges changes) {
+    public PromoteProcedure(MemberDirectory directory, MembershipWriter changes) {
         this.directory = directory;
         this.changes = changes;
     }

@@ -6,12 +6,12 @@ import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.RemoveRequest;
 import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.command.Condition;
-import io.raftkv.node.cluster.ConfigurationChanges;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecords;
 import io.raftkv.node.cluster.MemberTombstone;
+import io.raftkv.node.cluster.MembershipWriter;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.VersionedRecord;
 import io.raftkv.raft.PeerAddress;
@@ -30,11 +30,11 @@ public final class RemoveProcedure {
 
     private final NodeIdentity self;
     private final MemberDirectory directory;
-    private final ConfigurationChanges changes;
+    private final MembershipWriter changes;
     private final LeadershipTransfer transfer;
 
     public RemoveProcedure(
-            NodeIdentity self, MemberDirectory directory, ConfigurationChanges changes, LeadershipTransfer transfer) {
+            NodeIdentity self, MemberDirectory directory, MembershipWriter changes, LeadershipTransfer transfer) {
         this.self = self;
         this.directory = directory;
         this.changes = changes;

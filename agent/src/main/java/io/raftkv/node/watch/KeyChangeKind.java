@@ -22,7 +22,7 @@ public enum KeyChangeKind {
     }
 
     static KeyChangeKind of(Bytes value) {
-        return value.length() > Change.VALUE_BYTES_MAX ? OMITTED : PUT;
+        return value.length() > KeyChangeEvent.VALUE_BYTES_MAX ? OMITTED : PUT;
     }
 
     public boolean isPut() {

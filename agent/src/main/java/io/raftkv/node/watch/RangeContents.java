@@ -6,4 +6,4 @@ import java.util.List;
  * @param revision of the state that was read
  * @param whole false if a limit was reached
  */
-public record RangeContents(long revision, List<Change> keys, boolean whole) {}
+public record RangeContents(long revision, List<KeyChangeEvent> keys, boolean whole) {}

@@ -10,4 +10,4 @@ import java.util.Optional;
  * @param bookmark up to which everything is told with it; empty if the next delivery continues its last command, or
  *     the content
  */
-public record WatchResponse(boolean reset, List<Change> changes, Optional<Long> bookmark) {}
+public record WatchResponse(boolean reset, List<KeyChangeEvent> changes, Optional<Long> bookmark) {}

@@ -1,10 +1,10 @@
 package io.raftkv.node.watch;
 
-/** Where one watch stands. Only the thread of {@link Watches} touches it, unless a field says otherwise. */
+/** Where one watch stands. Only the thread of {@link WatchHub} touches it, unless a field says otherwise. */
 final class Watcher {
 
     final WatchRequest request;
-    final Receiver receiver;
+    final WatchSink receiver;
     final WatchSubscription subscription;
     final long openedNanos;
 
@@ -35,7 +35,7 @@ final class Watcher {
     /** Whether something waits for the end of the write under way. Read by the thread that ends it. */
     volatile boolean awaited;
 
-    Watcher(WatchRequest request, Receiver receiver, WatchSubscription subscription, long nowNanos) {
+    Watcher(WatchRequest request, WatchSink receiver, WatchSubscription subscription, long nowNanos) {
         this.request = request;
         this.receiver = receiver;
         this.subscription = subscription;

@@ -24,11 +24,11 @@ import java.util.concurrent.Executor;
  * not needed: the leader itself puts the answers in order, by the number of its own request.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
-    private final DiskOperations diskOperations;
+    private final DiskOperationTracker diskOperations;
     private LogManager log;
 
     /** @param executor with one thread, because requests must be handled in the order in which they were sent */
-    AppendEntriesProcessor(Executor executor, DiskOperations diskOperations) {
+    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperations) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
         this.diskOperations = diskOperations;
     }

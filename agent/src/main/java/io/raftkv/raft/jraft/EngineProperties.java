@@ -12,7 +12,7 @@ final class EngineProperties {
      * The engine treats a member as unreachable if its channel is full. So the largest frame must fit, with some
      * heartbeats and small entries.
      */
-    static final int CHANNEL_HIGH_MARK_BYTES = BoundedFrames.FRAME_BYTES_MAX + (16 << 20);
+    static final int CHANNEL_HIGH_MARK_BYTES = BoundedFrameDecoder.FRAME_BYTES_MAX + (16 << 20);
 
     private static final Duration REQUEST_TIMER_TICK = Duration.ofMillis(100);
 
@@ -31,7 +31,7 @@ final class EngineProperties {
         // The library that sends the engine's requests measures their time limits with a clock that ticks for ever, a
         // hundred times a second. The limits are much longer.
         EngineInternals.set(TimerHolder.getTimer(), "tickDuration", REQUEST_TIMER_TICK.toNanos());
-        SerializerManager.addSerializer(SerializerManager.Hessian2, new RefusingSerializer());
+        SerializerManager.addSerializer(SerializerManager.Hessian2, new RejectingSerializer());
     }
 
     private static void setUnlessSet(String property, String value) {

@@ -31,12 +31,12 @@ import io.raftkv.raft.ProposalRejectedException;
 import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.ProposalResult;
 import io.raftkv.raft.RaftEngine;
-import io.raftkv.raft.SharedRounds;
+import io.raftkv.raft.RequestCoalescer;
 import io.raftkv.raft.TermAndVoteFile;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.tls.PlainConnections;
-import io.raftkv.tls.WatchedFiles;
+import io.raftkv.tls.CertificateReloader;
+import io.raftkv.tls.PlaintextMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -80,45 +80,45 @@ public final class JraftEngine implements RaftEngine {
     private static final Duration STATUS_LOCK_TIMEOUT = Duration.ofMillis(100);
 
     private final EngineOptions options;
-    private final EngineThreads threads = EngineThreads.start();
-    private final OpenProposals inFlight = new OpenProposals();
+    private final EngineExecutors threads = EngineExecutors.start();
+    private final PendingProposals inFlight = new PendingProposals();
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConfigurationHistory history;
-    private final ForceTimes forceTimes = new ForceTimes();
+    private final FsyncTimes forceTimes = new FsyncTimes();
     private final AtomicLong grantedNanos = new AtomicLong(System.nanoTime());
-    private final DiskOperations diskOperations;
+    private final DiskOperationTracker diskOperations;
     private final JraftTermStorage term;
     private final JraftLogStorage log;
     private final SnapshotSaver saver;
     private final JraftStateMachine stateMachine;
-    private final SharedRounds<Long> readRounds =
-            new SharedRounds<>(this::readRound, READERS_WAITING_MAX, READ_ROUND_PATIENCE, READ_ROUNDS_MAX);
-    private final SharedRounds<SnapshotManifest> snapshotRounds =
-            new SharedRounds<>(this::snapshotRound, SNAPSHOT_CALLERS_WAITING_MAX);
+    private final RequestCoalescer<Long> readRounds =
+            new RequestCoalescer<>(this::readRound, READERS_WAITING_MAX, READ_ROUND_PATIENCE, READ_ROUNDS_MAX);
+    private final RequestCoalescer<SnapshotManifest> snapshotRounds =
+            new RequestCoalescer<>(this::snapshotRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
     /** Snapshots that the engine does not learn of, so that it does not shorten its log. */
-    private final SharedRounds<SnapshotManifest> publicationRounds =
-            new SharedRounds<>(this::publicationRound, SNAPSHOT_CALLERS_WAITING_MAX);
+    private final RequestCoalescer<SnapshotManifest> publicationRounds =
+            new RequestCoalescer<>(this::publicationRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
     private RaftGroupService service;
     private volatile NodeImpl node;
-    private DirectProposals proposals;
+    private DirectAppender proposals;
     private MembershipChanges changes;
     private ReplicationProgress progress;
-    private MemberTraffic traffic;
-    private LeaderLoss leaderLoss;
-    private EngineWatch watch;
+    private PeerTrafficRecorder traffic;
+    private LeaderFailureDetector leaderLoss;
+    private Watchdog watch;
     private Lock lock;
     /** The engine may count entries of a run that failed as applied, so it confirms no read afterwards. */
     private volatile boolean failed;
 
-    private volatile Seen seen = new Seen(new Configuration(), Optional.empty(), 0, 0);
+    private volatile CachedStatus seen = new CachedStatus(new Configuration(), Optional.empty(), 0, 0);
 
     private JraftEngine(EngineOptions options) {
         this.options = options;
         Consumer<Throwable> fatal = this::fail;
-        diskOperations = new DiskOperations(options.electionTimeout());
+        diskOperations = new DiskOperationTracker(options.electionTimeout());
         history = new ConfigurationHistory(options.initialMembership());
         term = new JraftTermStorage(
                 new TermAndVoteFile(options.disk(), options.raftDirectory()), diskOperations, fatal);
@@ -153,11 +153,11 @@ public final class JraftEngine implements RaftEngine {
      * @param plain counts only with credentials
      * @throws IOException if the port cannot be bound, or log, snapshot and vote on disk do not fit together
      */
-    public static RaftEngine start(EngineOptions options, Optional<WatchedFiles> credentials, PlainConnections plain)
-            throws IOException {
+    public static RaftEngine start(
+            EngineOptions options, Optional<CertificateReloader> credentials, PlaintextMode plain) throws IOException {
         JraftEngine engine = new JraftEngine(options);
         try {
-            engine.begin(credentials.map(files -> new MemberTls(files, plain)));
+            engine.begin(credentials.map(files -> new PeerTls(files, plain)));
             return engine;
         } catch (IOException | RuntimeException e) {
             engine.close();
@@ -165,10 +165,10 @@ public final class JraftEngine implements RaftEngine {
         }
     }
 
-    private void begin(Optional<MemberTls> tls) throws IOException {
+    private void begin(Optional<PeerTls> tls) throws IOException {
         term.load();
         Optional<SnapshotMeta> snapshot = new JraftFiles(options.disk(), options.raftDirectory()).placed();
-        EngineAssembly.checkFit(options.wal().wal(), snapshot);
+        JraftOptionsFactory.checkFit(options.wal().wal(), snapshot);
         if (tls.isPresent()) {
             // Versions 1.0 and 1.1 kept a copy of the private key there.
             new AtomicFile(options.disk(), options.raftDirectory().resolve("tls.p12")).delete();
@@ -177,30 +177,33 @@ public final class JraftEngine implements RaftEngine {
         RpcServer port = options.bind().isPresent()
                 ? RaftPort.open(options.bind().get(), tls, threads, diskOperations, this::lastEntry, grantedNanos)
                 : null;
-        String groupId = EngineAssembly.groupId(options);
-        PeerId self = Peers.toEngine(options.self());
+        String groupId = JraftOptionsFactory.groupId(options);
+        PeerId self = PeerConverter.toEngine(options.self());
         service = new RaftGroupService(
-                groupId, self, EngineAssembly.nodeOptions(options, log, term, stateMachine, tls), port);
+                groupId, self, JraftOptionsFactory.nodeOptions(options, log, term, stateMachine, tls), port);
         try {
             node = (NodeImpl) service.start(false);
         } catch (IllegalStateException e) {
             throw new IOException("the Raft engine cannot load its files; see its log lines above for the reason", e);
         }
         lock = EngineInternals.field(node, "readLock", Lock.class);
-        proposals = new DirectProposals(node);
+        proposals = new DirectAppender(node);
         if (!node.getCurrentConf().isEmpty()) {
             ElectionTimer.start(node);
         }
         changes = new MembershipChanges(
-                node, () -> new Membership(Peers.fromEngine(node.listPeers()), Peers.fromEngine(node.listLearners())));
+                node,
+                () -> new Membership(
+                        PeerConverter.fromEngine(node.listPeers()), PeerConverter.fromEngine(node.listLearners())));
         progress = new ReplicationProgress(node, groupId);
         AbstractClientService calls = (AbstractClientService) node.getRpcService();
-        traffic = ((DialingClient) calls.getRpcClient()).traffic(); // the engine lets go of it when it is closed
+        traffic =
+                ((AsyncConnectRpcClient) calls.getRpcClient()).traffic(); // the engine lets go of it when it is closed
         if (port != null) {
-            leaderLoss = new LeaderLoss(node, calls.getRpcClient(), grantedNanos, options.electionTimeout());
+            leaderLoss = new LeaderFailureDetector(node, calls.getRpcClient(), grantedNanos, options.electionTimeout());
             port.registerConnectionClosedEventListener((address, connection) -> leaderLoss.connectionClosed());
         }
-        watch = new EngineWatch(
+        watch = new Watchdog(
                         signsOfLife(),
                         () -> options.state().header().applied().index(),
                         diskOperations::isStalled,
@@ -221,12 +224,12 @@ public final class JraftEngine implements RaftEngine {
         return List.of(
                 new LivenessProbe(
                         "the Raft engine's lock cannot be acquired",
-                        EngineThreads.LOCK,
+                        EngineExecutors.LOCK,
                         threads.lock(),
                         node::getLeaderId),
                 new LivenessProbe(
                         "requests from the leader are no longer being processed",
-                        EngineThreads.ENTRIES,
+                        EngineExecutors.ENTRIES,
                         threads.entries(),
                         () -> {}));
     }
@@ -290,7 +293,7 @@ public final class JraftEngine implements RaftEngine {
                 } else if (status.isOk()) {
                     result.complete(index);
                 } else {
-                    result.completeExceptionally(Outcomes.ofRead(status));
+                    result.completeExceptionally(JraftErrorMapper.ofRead(status));
                 }
             }
         });
@@ -310,7 +313,7 @@ public final class JraftEngine implements RaftEngine {
             return new EngineStatus(
                     EngineRole.INACTIVE, Optional.empty(), term.term(), applied, applied, last, history.at(applied));
         }
-        Seen now = look();
+        CachedStatus now = look();
         long commit = Math.max(applied, now.commitIndex());
         return new EngineStatus(
                 role(state, now.configuration()),
@@ -323,18 +326,18 @@ public final class JraftEngine implements RaftEngine {
     }
 
     /** What can only be read under the engine's lock. */
-    private record Seen(
+    private record CachedStatus(
             Configuration configuration, Optional<PeerAddress> leader, long commitIndex, long lastLogIndex) {}
 
-    private Seen look() {
+    private CachedStatus look() {
         // The engine holds its lock while it stores a new term.
         Duration lockTimeout = diskOperations.isStalled() ? Duration.ZERO : STATUS_LOCK_TIMEOUT;
         try {
             if (lock.tryLock(lockTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
-                    seen = new Seen(
+                    seen = new CachedStatus(
                             node.getCurrentConf(),
-                            Optional.ofNullable(node.getLeaderId()).map(Peers::fromEngine),
+                            Optional.ofNullable(node.getLeaderId()).map(PeerConverter::fromEngine),
                             node.getLastCommittedIndex(),
                             node.getLastLogIndex());
                 } finally {
@@ -365,7 +368,7 @@ public final class JraftEngine implements RaftEngine {
             case STATE_LEADER, STATE_TRANSFERRING -> EngineRole.LEADER;
             case STATE_CANDIDATE -> EngineRole.CANDIDATE;
             case STATE_FOLLOWER -> {
-                PeerId self = Peers.toEngine(options.self());
+                PeerId self = PeerConverter.toEngine(options.self());
                 if (configuration.contains(self)) {
                     yield EngineRole.FOLLOWER;
                 }
@@ -404,10 +407,10 @@ public final class JraftEngine implements RaftEngine {
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
         Status status = inFlight.whileNoneIsOpen(
-                options.electionTimeout(), () -> node.transferLeadershipTo(Peers.toEngine(to)));
+                options.electionTimeout(), () -> node.transferLeadershipTo(PeerConverter.toEngine(to)));
         return status.isOk()
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(Outcomes.ofMembershipChange(status));
+                : CompletableFuture.failedFuture(JraftErrorMapper.ofMembershipChange(status));
     }
 
     @Override
@@ -431,8 +434,8 @@ public final class JraftEngine implements RaftEngine {
             } else if (saver.failure() != null) {
                 result.completeExceptionally(saver.failure());
             } else {
-                result.completeExceptionally(
-                        new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, Outcomes.describe(status)));
+                result.completeExceptionally(new ProposalRejectedException(
+                        ProposalRejectionReason.OVERLOADED, JraftErrorMapper.describe(status)));
             }
         });
         return result;

@@ -35,8 +35,8 @@ final class JraftLogStorage implements LogStorage {
     private final LogCompactionPolicy compaction;
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
-    private final ForceTimes forceTimes;
-    private final DiskOperations diskOperations;
+    private final FsyncTimes forceTimes;
+    private final DiskOperationTracker diskOperations;
     private final LongConsumer appended;
     private final Runnable awaitReaders;
     private final Consumer<Throwable> fatal;
@@ -53,8 +53,8 @@ final class JraftLogStorage implements LogStorage {
             LogCompactionPolicy compaction,
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
-            ForceTimes forceTimes,
-            DiskOperations diskOperations,
+            FsyncTimes forceTimes,
+            DiskOperationTracker diskOperations,
             LongConsumer appended,
             Runnable awaitReaders,
             Consumer<Throwable> fatal) {
@@ -77,7 +77,7 @@ final class JraftLogStorage implements LogStorage {
         ConfigurationManager engine = options.getConfigurationManager();
         for (WalEntry entry : recovered.configurations()) {
             LogEntry configuration = toEngine(entry);
-            history.add(entry.index(), LogEntries.configuration(configuration));
+            history.add(entry.index(), LogEntryConverter.configuration(configuration));
             engine.add(new ConfigurationEntry(
                     configuration.getId(),
                     new Configuration(configuration.getPeers(), configuration.getLearners()),
@@ -133,9 +133,9 @@ final class JraftLogStorage implements LogStorage {
         try (var tracked = diskOperations.begin("a WAL write")) {
             List<WalEntry> records = new ArrayList<>(entries.size());
             for (LogEntry entry : entries) {
-                records.add(LogEntries.toWal(entry));
+                records.add(LogEntryConverter.toWal(entry));
                 if (entry.getType() == EnumOutter.EntryType.ENTRY_TYPE_CONFIGURATION) {
-                    history.add(entry.getId().getIndex(), LogEntries.configuration(entry));
+                    history.add(entry.getId().getIndex(), LogEntryConverter.configuration(entry));
                 }
             }
             long begun = System.nanoTime();
@@ -194,9 +194,9 @@ final class JraftLogStorage implements LogStorage {
 
     private LogEntry toEngine(WalEntry entry) {
         if (entry.type() == WalEntryType.CONFIGURATION && entry.index() <= foundingIndex) {
-            return LogEntries.configurationEntry(entry.term(), entry.index(), founderAlone);
+            return LogEntryConverter.configurationEntry(entry.term(), entry.index(), founderAlone);
         }
-        return LogEntries.toEngine(entry);
+        return LogEntryConverter.toEngine(entry);
     }
 
     private boolean guarded(LogChange change) {

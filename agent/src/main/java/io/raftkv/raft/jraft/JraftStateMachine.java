@@ -48,8 +48,8 @@ final class JraftStateMachine extends StateMachineAdapter {
     private final ConfigurationHistory history;
     private final SnapshotSaver saver;
     private final Executor completions;
-    private final ForceTimes forceTimes;
-    private final DiskOperations diskOperations;
+    private final FsyncTimes forceTimes;
+    private final DiskOperationTracker diskOperations;
     private final EngineListener listener;
     private final Consumer<Throwable> fatal;
 
@@ -61,8 +61,8 @@ final class JraftStateMachine extends StateMachineAdapter {
             ConfigurationHistory history,
             SnapshotSaver saver,
             Executor completions,
-            ForceTimes forceTimes,
-            DiskOperations diskOperations,
+            FsyncTimes forceTimes,
+            DiskOperationTracker diskOperations,
             EngineListener listener,
             Consumer<Throwable> fatal) {
         this.state = state;
@@ -97,8 +97,9 @@ final class JraftStateMachine extends StateMachineAdapter {
         while (entries.hasNext() && run.size() < RUN_ENTRIES_MAX && bytes < RUN_BYTES_MAX) {
             Closure done = entries.done();
             Proposal proposal = done instanceof Proposal own ? own : null;
-            CommandGroup group =
-                    proposal != null ? proposal.group() : CommandCodec.decode(LogEntries.array(entries.getData()));
+            CommandGroup group = proposal != null
+                    ? proposal.group()
+                    : CommandCodec.decode(LogEntryConverter.array(entries.getData()));
             bytes += entries.getData().remaining();
             run.add(new CommittedEntry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
             proposals.add(proposal);

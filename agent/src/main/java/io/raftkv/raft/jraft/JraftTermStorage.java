@@ -26,12 +26,12 @@ final class JraftTermStorage implements RaftMetaStorage {
     private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
 
     private final TermAndVoteFile file;
-    private final DiskOperations diskOperations;
+    private final DiskOperationTracker diskOperations;
     private final Consumer<Throwable> fatal;
 
     private volatile TermAndVote current = TermAndVote.withoutVote(0);
 
-    JraftTermStorage(TermAndVoteFile file, DiskOperations diskOperations, Consumer<Throwable> fatal) {
+    JraftTermStorage(TermAndVoteFile file, DiskOperationTracker diskOperations, Consumer<Throwable> fatal) {
         this.file = file;
         this.diskOperations = diskOperations;
         this.fatal = fatal;
@@ -78,7 +78,7 @@ final class JraftTermStorage implements RaftMetaStorage {
 
     @Override
     public PeerId getVotedFor() {
-        return current.vote().map(Peers::toEngine).orElseGet(PeerId::emptyPeer);
+        return current.vote().map(PeerConverter::toEngine).orElseGet(PeerId::emptyPeer);
     }
 
     @Override
@@ -103,6 +103,6 @@ final class JraftTermStorage implements RaftMetaStorage {
     }
 
     private static Optional<PeerAddress> vote(PeerId peer) {
-        return peer == null || peer.isEmpty() ? Optional.empty() : Optional.of(Peers.fromEngine(peer));
+        return peer == null || peer.isEmpty() ? Optional.empty() : Optional.of(PeerConverter.fromEngine(peer));
     }
 }

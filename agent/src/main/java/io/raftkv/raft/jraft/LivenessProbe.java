@@ -34,7 +34,7 @@ final class LivenessProbe {
             silentLooks++;
         }
         asked = asked || ask();
-        return silentLooks > EngineWatch.SILENT_LOOKS_MAX;
+        return silentLooks > Watchdog.SILENT_LOOKS_MAX;
     }
 
     private boolean ask() {

@@ -37,7 +37,7 @@ final class MembershipChanges {
             if (membership.nonvoters().contains(peer) || membership.voters().contains(peer)) {
                 return done();
             }
-            return change(closure -> node.addLearners(List.of(Peers.toEngine(peer)), closure));
+            return change(closure -> node.addLearners(List.of(PeerConverter.toEngine(peer)), closure));
         });
     }
 
@@ -48,7 +48,7 @@ final class MembershipChanges {
             if (membership.voters().contains(peer)) {
                 return done();
             }
-            PeerId engine = Peers.toEngine(peer);
+            PeerId engine = PeerConverter.toEngine(peer);
             if (!membership.nonvoters().contains(peer)) {
                 return addPeer(engine);
             }
@@ -87,7 +87,7 @@ final class MembershipChanges {
     CompletableFuture<Void> remove(PeerAddress peer) {
         return onLeader(() -> {
             Membership membership = current.get();
-            PeerId engine = Peers.toEngine(peer);
+            PeerId engine = PeerConverter.toEngine(peer);
             if (membership.voters().contains(peer)) {
                 return change(closure -> node.removePeer(engine, closure));
             }
@@ -119,7 +119,7 @@ final class MembershipChanges {
         if (status.isOk()) {
             result.complete(null);
         } else {
-            result.completeExceptionally(Outcomes.ofMembershipChange(status));
+            result.completeExceptionally(JraftErrorMapper.ofMembershipChange(status));
         }
     }
 

@@ -31,9 +31,8 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     public com.alipay.sofa.jraft.rpc.RpcClient createRpcClient(
             ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> helper) {
         RpcClient bolt = new RpcClient();
-        bolt.option(
-                BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(() -> List.of(new UserTimeout())));
-        DialingClient client = new DialingClient(bolt);
+        bolt.option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, PeerTls.inFront(() -> List.of(new UserTimeout())));
+        AsyncConnectRpcClient client = new AsyncConnectRpcClient(bolt);
         if (helper != null) {
             helper.config(client);
         }
@@ -43,15 +42,15 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     /** The engine applies this to a member's client before it makes the first connection; its own is none. */
     @Override
     public ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
-        Optional<MemberTls> tls = options instanceof NodeOptions member
+        Optional<PeerTls> tls = options instanceof NodeOptions member
                 ? ((RaftkvServiceFactory) member.getServiceFactory()).tls()
                 : Optional.empty();
-        return client -> tls.ifPresent(members -> ((DialingClient) client)
+        return client -> tls.ifPresent(members -> ((AsyncConnectRpcClient) client)
                 .getRpcClient()
-                .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, MemberTls.inFront(() -> secured(members))));
+                .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, PeerTls.inFront(() -> secured(members))));
     }
 
-    private static List<ChannelHandler> secured(MemberTls tls) {
+    private static List<ChannelHandler> secured(PeerTls tls) {
         return Stream.concat(Stream.of(new UserTimeout()), tls.calling().stream())
                 .toList();
     }

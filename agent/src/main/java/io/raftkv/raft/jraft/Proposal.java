@@ -46,6 +46,6 @@ final class Proposal implements Closure {
      */
     @Override
     public void run(Status status) {
-        fail(Outcomes.ofProposal(status));
+        fail(JraftErrorMapper.ofProposal(status));
     }
 }

@@ -27,7 +27,7 @@ final class RaftPort {
 
     static {
         ProtobufMsgFactory.load();
-        BoundedFrames.install();
+        BoundedFrameDecoder.install();
         // Requests that arrive in one packet are handled in order.
         RpcFactoryHelper.rpcFactory().ensurePipeline();
     }
@@ -42,20 +42,20 @@ final class RaftPort {
      */
     static BoltRpcServer open(
             BindAddress bind,
-            Optional<MemberTls> tls,
-            EngineThreads threads,
-            DiskOperations diskOperations,
+            Optional<PeerTls> tls,
+            EngineExecutors threads,
+            DiskOperationTracker diskOperations,
             Supplier<LogId> lastEntry,
             AtomicLong grantedNanos)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
         RpcServer transport = new RpcServer(host, bind.port(), true);
-        Strangers strangers = new Strangers();
-        RefusalLog refusals = new RefusalLog("connection to the raft port rejected");
+        PendingHandshakes strangers = new PendingHandshakes();
+        RejectionLog refusals = new RejectionLog("connection to the raft port rejected");
         transport.option(
                 BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
-                MemberTls.inFront(() -> List.of(new FirstByte(tls, strangers, refusals))));
+                PeerTls.inFront(() -> List.of(new ProtocolDetector(tls, strangers, refusals))));
         BoltRpcServer server = new BoltRpcServer(transport);
         server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperations));
         server.registerProcessor(new GetFileRequestProcessor(executor));

@@ -15,23 +15,23 @@ final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
     private final JraftLogStorage log;
     private final JraftTermStorage term;
     private final ToLongFunction<PeerAddress> reached;
-    private final Optional<MemberTls> tls;
+    private final Optional<PeerTls> tls;
 
     RaftkvServiceFactory(
-            JraftLogStorage log, JraftTermStorage term, ToLongFunction<PeerAddress> reached, Optional<MemberTls> tls) {
+            JraftLogStorage log, JraftTermStorage term, ToLongFunction<PeerAddress> reached, Optional<PeerTls> tls) {
         this.log = log;
         this.term = term;
         this.reached = reached;
         this.tls = tls;
     }
 
-    Optional<MemberTls> tls() {
+    Optional<PeerTls> tls() {
         return tls;
     }
 
     /** See {@link EngineOptions}. */
     long reachedBy(PeerId voter) {
-        return reached.applyAsLong(Peers.fromEngine(voter));
+        return reached.applyAsLong(PeerConverter.fromEngine(voter));
     }
 
     @Override

@@ -46,7 +46,7 @@ final class ReplicationProgress {
                 for (PeerId peer : peers) {
                     if (!peer.equals(node.getNodeId().getPeerId())) {
                         result.put(
-                                Peers.fromEngine(peer),
+                                PeerConverter.fromEngine(peer),
                                 new PeerProgress(
                                         matchIndex(registry, peer),
                                         sinceContactMillis(peer, alive.contains(peer) && hasAnswered(registry, peer)),

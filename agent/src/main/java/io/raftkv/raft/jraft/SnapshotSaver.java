@@ -11,7 +11,7 @@ import io.raftkv.raft.ProposalRejectionReason;
 import io.raftkv.raft.ReplicatedState;
 import io.raftkv.snapshot.PublishedSnapshot;
 import io.raftkv.snapshot.SnapshotManifest;
-import io.raftkv.statemachine.KeySpaceFailure;
+import io.raftkv.statemachine.KeySpaceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +106,6 @@ final class SnapshotSaver {
     /** A full disk is different: there will be space again, and no data is in doubt in the meantime. */
     private static boolean isOfTheDisk(Exception failure) {
         return FsyncFailedException.isBehind(failure)
-                || failure instanceof KeySpaceFailure stateFailure && !stateFailure.isOutOfSpace();
+                || failure instanceof KeySpaceException stateFailure && !stateFailure.isOutOfSpace();
     }
 }

@@ -7,9 +7,9 @@ import javax.net.ssl.SSLException;
 
 /** Ends a connection on which TLS failed, and says why. With TLS 1.3, a caller learns it only after its handshake. */
 final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
-    private final RefusalLog log;
+    private final RejectionLog log;
 
-    TlsFailureHandler(RefusalLog log) {
+    TlsFailureHandler(RejectionLog log) {
         this.log = log;
     }
 
@@ -26,7 +26,7 @@ final class TlsFailureHandler extends ChannelInboundHandlerAdapter {
     /** A library's words may have what the other side sent. */
     private static String reason(SSLException failure) {
         return failure instanceof NotSslRecordException
-                ? MemberTls.NO_TLS
+                ? PeerTls.NO_TLS
                 : String.valueOf(failure.getMessage()).replaceAll("[\\p{Cntrl}\"]", "?");
     }
 }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * pre-vote here if it could get the vote, which does not depend on the configuration. A node that follows a leader
  * still refuses.
  *
- * <p>A member that has lost a part of its log gives no vote to a candidate that knows it ({@link VotersReach}).
+ * <p>A member that has lost a part of its log gives no vote to a candidate that knows it ({@link VoterMatchIndexField}).
  */
 final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(VoteRequestProcessor.class);
@@ -71,7 +71,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     }
 
     private boolean hasLostEntries(RequestVoteRequest request) {
-        long reached = VotersReach.toldIn(request);
+        long reached = VoterMatchIndexField.toldIn(request);
         long end = lastEntry.get().getIndex();
         if (reached <= end) {
             return false;

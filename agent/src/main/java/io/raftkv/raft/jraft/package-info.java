@@ -9,7 +9,7 @@
  *
  * <p>Members reach each other over connections of the engine's library, made by {@link
  * io.raftkv.raft.jraft.PeerConnections}, which does not leave it to TCP how long a dead one is kept. A closed one makes
- * {@link io.raftkv.raft.jraft.LeaderLoss} look whether the leader's process is gone, so that nobody waits for it.
+ * {@link io.raftkv.raft.jraft.LeaderFailureDetector} look whether the leader's process is gone, so that nobody waits for it.
  *
  * <p>Threads: the engine's apply thread drives the state; its log thread appends; one thread of ours publishes
  * snapshots and one completes proposals. Neighbours: {@code raft}, {@code wal}, {@code disk}, {@code snapshot}.

@@ -7,8 +7,8 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.Json;
 import io.raftkv.api.RequestEffect;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.Server;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.linearizability.History;
 import io.raftkv.linearizability.Outcome;
 import io.raftkv.linearizability.Request;
@@ -38,14 +38,14 @@ public final class KvClient {
     private final History history;
     private final boolean staleReads;
     private final Duration answerWithin;
-    private final Tally withoutEffect;
+    private final NamedCounters withoutEffect;
 
     /** @param staleReads reads are sent with {@code consistency=stale}, and recorded as if they were not */
     public KvClient(History history, boolean staleReads) {
-        this(history, staleReads, PATIENT, new Tally());
+        this(history, staleReads, PATIENT, new NamedCounters());
     }
 
-    private KvClient(History history, boolean staleReads, Duration answerWithin, Tally withoutEffect) {
+    private KvClient(History history, boolean staleReads, Duration answerWithin, NamedCounters withoutEffect) {
         this.history = history;
         this.staleReads = staleReads;
         this.answerWithin = answerWithin;
@@ -58,14 +58,14 @@ public final class KvClient {
     }
 
     /** Why requests were refused that certainly had no effect, and how often. */
-    Tally withoutEffect() {
+    NamedCounters withoutEffect() {
         return withoutEffect;
     }
 
     /** @return what was told; empty when that is nothing about the keys */
     Optional<Outcome> carryOut(String client, Server node, Request request) {
         History.Pending pending = history.begin(client + "@" + node.id(), request);
-        HttpAnswer answer;
+        TestResponse answer;
         try {
             answer = send(node, request);
         } catch (ConnectException | HttpConnectTimeoutException notSent) {
@@ -94,7 +94,7 @@ public final class KvClient {
         return Optional.empty();
     }
 
-    private HttpAnswer send(Server node, Request request) throws IOException {
+    private TestResponse send(Server node, Request request) throws IOException {
         if (request instanceof Request.Read read) {
             String first = read.keys().iterator().next();
             String path = read.keys().size() == 1
@@ -113,7 +113,7 @@ public final class KvClient {
         return send(node, value == null ? "DELETE" : "PUT", "/keys/" + change.key(), value, tags(write));
     }
 
-    private HttpAnswer send(Server node, String method, String path, byte[] body, String... headers)
+    private TestResponse send(Server node, String method, String path, byte[] body, String... headers)
             throws IOException {
         String[] all =
                 Stream.concat(node.headers().stream(), Stream.of(headers)).toArray(String[]::new);
@@ -154,7 +154,7 @@ public final class KvClient {
         return body.toString();
     }
 
-    private static Outcome outcome(Request request, HttpAnswer answer) {
+    private static Outcome outcome(Request request, TestResponse answer) {
         if (request instanceof Request.Read read) {
             return new Outcome.Seen(read.keys().size() > 1 ? listed(answer) : single(read, answer));
         }
@@ -177,13 +177,13 @@ public final class KvClient {
         return new Outcome.Written(revisions);
     }
 
-    private static Map<String, Outcome.Version> single(Request.Read read, HttpAnswer answer) {
+    private static Map<String, Outcome.Version> single(Request.Read read, TestResponse answer) {
         return answer.status() == 404
                 ? Map.of()
                 : Map.of(read.keys().iterator().next(), new Outcome.Version(answer.text(), answer.revision()));
     }
 
-    private static Map<String, Outcome.Version> listed(HttpAnswer answer) {
+    private static Map<String, Outcome.Version> listed(TestResponse answer) {
         Map<String, Outcome.Version> versions = new HashMap<>();
         for (JsonNode item : answer.json().path("keys")) {
             versions.put(

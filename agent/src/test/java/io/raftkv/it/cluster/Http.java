@@ -56,12 +56,12 @@ public final class Http {
     }
 
     /** @throws IOException when there was no answer */
-    public static HttpAnswer send(String method, String url, byte[] body, String... headers) throws IOException {
+    public static TestResponse send(String method, String url, byte[] body, String... headers) throws IOException {
         return send(TIMEOUT, method, url, body, headers);
     }
 
     /** @throws IOException when there was no answer within {@code timeout} */
-    public static HttpAnswer send(Duration timeout, String method, String url, byte[] body, String... headers)
+    public static TestResponse send(Duration timeout, String method, String url, byte[] body, String... headers)
             throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url))
                 .timeout(timeout)
@@ -74,7 +74,7 @@ public final class Http {
                     (url.startsWith("https:") ? encrypted : PLAIN).send(request.build(), BodyHandlers.ofByteArray());
             Map<String, String> answered = new LinkedHashMap<>();
             response.headers().map().forEach((name, values) -> answered.put(name, values.get(0)));
-            return new HttpAnswer(response.statusCode(), answered, response.body());
+            return new TestResponse(response.statusCode(), answered, response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

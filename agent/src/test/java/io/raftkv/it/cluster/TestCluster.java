@@ -67,7 +67,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     /** Ends all agents. @param failed keeps their directories, with the threads of those that do not answer */
     public void close(boolean failed) {
         List<Path> dumps = failed
-                ? SilentAgents.dumpThreads(home).stream()
+                ? UnresponsiveAgents.dumpThreads(home).stream()
                         .map(home.toAbsolutePath()::relativize)
                         .toList()
                 : List.of();

@@ -303,11 +303,11 @@ public final class TestNode implements Server {
         }
     }
 
-    public HttpAnswer get(String path, String... headers) throws IOException {
+    public TestResponse get(String path, String... headers) throws IOException {
         return noted(Http.send("GET", url(path), null, headers));
     }
 
-    private HttpAnswer noted(HttpAnswer response) {
+    private TestResponse noted(TestResponse response) {
         if (response.status() < 300) {
             hasServed = true;
         }
@@ -315,22 +315,22 @@ public final class TestNode implements Server {
     }
 
     /** The answer once there is one: on a busy machine a leader may be missing for a moment more. */
-    public HttpAnswer getServed(String path) {
+    public TestResponse getServed(String path) {
         return Await.until(id + " answers GET " + path, SERVED_WITHIN, () -> {
-            HttpAnswer answer = get(path);
+            TestResponse answer = get(path);
             return answer.status() == 503 || answer.status() == 504 ? null : answer;
         });
     }
 
-    public HttpAnswer put(String key, String value, String... headers) throws IOException {
+    public TestResponse put(String key, String value, String... headers) throws IOException {
         return noted(Http.send("PUT", url("/keys/" + key), value.getBytes(StandardCharsets.UTF_8), headers));
     }
 
-    public HttpAnswer delete(String key, String... headers) throws IOException {
+    public TestResponse delete(String key, String... headers) throws IOException {
         return Http.send("DELETE", url("/keys/" + key), null, headers);
     }
 
-    public HttpAnswer post(String path, String json) throws IOException {
+    public TestResponse post(String path, String json) throws IOException {
         return Http.send("POST", url(path), json.getBytes(StandardCharsets.UTF_8), "Content-Type", "application/json");
     }
 

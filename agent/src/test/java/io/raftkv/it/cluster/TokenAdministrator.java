@@ -26,7 +26,7 @@ public final class TokenAdministrator {
     }
 
     /** @param request method and target; {@code body} is {@code null} for none */
-    public static HttpAnswer send(TestNode node, String token, String request, String body) throws IOException {
+    public static TestResponse send(TestNode node, String token, String request, String body) throws IOException {
         String[] words = request.split(" ");
         byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
         return Http.send(words[0], node.url(words[1]), bytes, "Authorization", "Bearer " + token);
@@ -57,7 +57,7 @@ public final class TokenAdministrator {
     public void change(String request, Object body) {
         long revision = Await.until(request, SOON, () -> {
             TestNode asked = cluster.alive().size() > 1 ? cluster.awaitFollower() : cluster.awaitLeader();
-            HttpAnswer answer = send(
+            TestResponse answer = send(
                     asked, own, request, body == null ? null : Json.mapper().writeValueAsString(body));
             assertThat(answer.status()).as(answer.text()).isIn(200, 503, 504);
             return answer.status() == 200 ? (Long) revisionIn(answer) : null;
@@ -70,7 +70,7 @@ public final class TokenAdministrator {
         }
     }
 
-    private static long revisionIn(HttpAnswer answer) {
+    private static long revisionIn(TestResponse answer) {
         return answer.json().path("revision").asLong();
     }
 }

@@ -87,7 +87,7 @@ public final class Writer implements AutoCloseable {
                     .as("%s on %s", entry.getKey(), node.id())
                     .isEqualTo(entry.getValue());
             if (number++ % READ_ONE_OF == 0) {
-                HttpAnswer answer = node.getServed("/keys/" + entry.getKey());
+                TestResponse answer = node.getServed("/keys/" + entry.getKey());
                 assertThat(answer.status())
                         .as("%s on %s: %s", entry.getKey(), node.id(), answer)
                         .isEqualTo(200);
@@ -98,7 +98,7 @@ public final class Writer implements AutoCloseable {
 
     private static void list(TestNode node, String prefix, Map<String, Acknowledged> listed) throws IOException {
         for (String more = ""; more != null; ) {
-            HttpAnswer answer = node.getServed("/keys?values=true&limit=" + PAGE + "&prefix=" + prefix + more);
+            TestResponse answer = node.getServed("/keys?values=true&limit=" + PAGE + "&prefix=" + prefix + more);
             assertThat(answer.status())
                     .as("%s on %s: %s", prefix, node.id(), answer)
                     .isEqualTo(200);
@@ -127,7 +127,7 @@ public final class Writer implements AutoCloseable {
             }
             TestNode node = alive.get(ThreadLocalRandom.current().nextInt(alive.size()));
             try {
-                HttpAnswer answer = node.put(key, value);
+                TestResponse answer = node.put(key, value);
                 if (answer.status() == 201) {
                     acknowledged.put(key, new Acknowledged(value, answer.revision()));
                 }

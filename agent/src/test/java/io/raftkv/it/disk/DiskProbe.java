@@ -135,7 +135,7 @@ public final class DiskProbe {
                 Files.createDirectories(LIBRARY.getParent());
                 // Tests of another process may start their agents with it at this moment.
                 Path made = Files.createTempFile(LIBRARY.getParent(), "libdiskprobe", ".so");
-                Command.run(
+                SystemCommand.run(
                         "gcc", "-shared", "-fPIC", "-O2", "-Wall", "-Werror", "-o", made.toString(), SOURCE.toString());
                 Files.move(made, LIBRARY, StandardCopyOption.ATOMIC_MOVE);
                 compiled = true;

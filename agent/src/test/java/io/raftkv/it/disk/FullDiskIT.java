@@ -3,9 +3,9 @@ package io.raftkv.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Await;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ class FullDiskIT {
 
         disks.of(node).fillLeaving(8 * MEBIBYTE);
 
-        HttpAnswer refused = Await.until("refusal", SOON, () -> {
-            HttpAnswer answer = node.put("too-much", "1");
+        TestResponse refused = Await.until("refusal", SOON, () -> {
+            TestResponse answer = node.put("too-much", "1");
             return answer.status() == 201 ? null : answer;
         });
         assertThat(refused.status()).isEqualTo(507);
@@ -234,7 +234,7 @@ class FullDiskIT {
 
     private void requireEverything() throws IOException {
         for (String key : acknowledged) {
-            HttpAnswer answer = node.get("/keys/" + key);
+            TestResponse answer = node.get("/keys/" + key);
             assertThat(answer.status()).as(key).isEqualTo(200);
             int bytes = key.equals("fits") ? 1 : Integer.parseInt(key.substring(key.lastIndexOf('-') + 1));
             assertThat(answer.text()).as(key).isEqualTo(key.equals("fits") ? "1" : value(key, bytes));

@@ -30,13 +30,13 @@ public final class LoopDisk implements AutoCloseable {
 
     /** Makes and mounts one under a node that has not started yet. */
     public static LoopDisk under(TestNode node, int sizeMebibytes) {
-        Command.requireRoot();
+        SystemCommand.requireRoot();
         try {
             Files.createDirectories(node.data());
             Path image = image(node.data(), 1);
-            Command.run("truncate", "-s", sizeMebibytes + "M", image.toString());
+            SystemCommand.run("truncate", "-s", sizeMebibytes + "M", image.toString());
             // Without reserved blocks: root, as whom the test runs, could use them and nobody else.
-            Command.run(
+            SystemCommand.run(
                     "mkfs.ext4",
                     "-q",
                     "-F",
@@ -56,12 +56,12 @@ public final class LoopDisk implements AutoCloseable {
 
     /** Everything that was not forced is gone from now on; every call of those who still have files open fails. */
     public void cutPower() {
-        Command.run("perl", "-e", SHUTDOWN, mountPoint.toString());
+        SystemCommand.run("perl", "-e", SHUTDOWN, mountPoint.toString());
     }
 
     /** What a kernel does with a file system that it no longer trusts: no more writing, reads go on. */
     public void becomeReadOnly() {
-        Command.run("mount", "-o", "remount,abort", mountPoint.toString());
+        SystemCommand.run("mount", "-o", "remount,abort", mountPoint.toString());
     }
 
     /**
@@ -74,7 +74,7 @@ public final class LoopDisk implements AutoCloseable {
         Path before = image;
         life++;
         image = image(mountPoint, life);
-        Command.run("cp", "--sparse=always", before.toString(), image.toString());
+        SystemCommand.run("cp", "--sparse=always", before.toString(), image.toString());
         delete(before);
         mount();
     }
@@ -85,7 +85,7 @@ public final class LoopDisk implements AutoCloseable {
 
     public void mountReadOnly() {
         mountAgain();
-        Command.run("mount", "-o", "remount,ro", mountPoint.toString());
+        SystemCommand.run("mount", "-o", "remount,ro", mountPoint.toString());
     }
 
     /** Takes space until only {@code bytes} are left. */
@@ -95,7 +95,7 @@ public final class LoopDisk implements AutoCloseable {
             if (free > bytes) {
                 Path filler = mountPoint.resolve(FILLER);
                 long size = Files.exists(filler) ? Files.size(filler) : 0;
-                Command.run("fallocate", "-l", Long.toString(size + free - bytes), filler.toString());
+                SystemCommand.run("fallocate", "-l", Long.toString(size + free - bytes), filler.toString());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -108,19 +108,19 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     private void mount() {
-        Command.run("mount", "-t", "ext4", "-o", "loop", image.toString(), mountPoint.toString());
+        SystemCommand.run("mount", "-t", "ext4", "-o", "loop", image.toString(), mountPoint.toString());
         mounted = true;
     }
 
     /** The loop device goes with the mount. */
     private void unmount() {
-        Command.run("umount", mountPoint.toString());
+        SystemCommand.run("umount", mountPoint.toString());
         mounted = false;
     }
 
     private void unmountWhateverHappens() {
         if (mounted) {
-            Command.run("umount", "-l", mountPoint.toString());
+            SystemCommand.run("umount", "-l", mountPoint.toString());
             mounted = false;
         }
     }

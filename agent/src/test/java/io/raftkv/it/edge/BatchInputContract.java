@@ -103,7 +103,7 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWhatIsNotABatchAndChangeNothing(Side side) throws IOException {
+    void shouldRefuseWhatIsNotABatchAndChangeNothing(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             long before = client.stateRevision();
             for (Map.Entry<String, String> body : malformed().entrySet()) {
@@ -122,7 +122,7 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseTextThatIsNoUtf8(Side side) throws IOException {
+    void shouldRefuseTextThatIsNoUtf8(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             long before = client.stateRevision();
             for (int[] bytes :
@@ -144,7 +144,7 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeABatchOfTheFullSizeAndNoLargerOne(Side side) throws IOException {
+    void shouldTakeABatchOfTheFullSizeAndNoLargerOne(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             int max = 1 << 20;
             String head = "{\"operations\":[{\"op\":\"put\",\"key\":\"batch-full-" + side + "\",\"value\":\"";
@@ -176,7 +176,7 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldLimitKeysInBytes(Side side) throws IOException {
+    void shouldLimitKeysInBytes(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             String longest = "\u00e9".repeat(2048);
             String batch = "{\"operations\":[{\"op\":\"delete\",\"key\":\"%s\"}]}";

@@ -31,7 +31,7 @@ abstract class BatchesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDoAllOrNothingAsAModelDoes(Side side) throws IOException {
+    void shouldDoAllOrNothingAsAModelDoes(TargetRole side) throws IOException {
         long seed = Campaign.of("batches against a model", 1, 1).firstSeed();
         System.out.println("batches against a model, " + side + ": " + BATCHES + " batches, seed " + seed);
         Random random = new Random(seed * 31 + side.ordinal());

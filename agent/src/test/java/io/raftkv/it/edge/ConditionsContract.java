@@ -64,7 +64,7 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldJudgeEveryConditionAsTheRfcDoes(Side side) throws IOException {
+    void shouldJudgeEveryConditionAsTheRfcDoes(TargetRole side) throws IOException {
         List<String[]> cases = new ArrayList<>();
         for (String value : HEADERS) {
             cases.add(new String[] {value, null});
@@ -89,7 +89,7 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWhatIsNoListOfTagsAndChangeNothing(Side side) throws IOException {
+    void shouldRefuseWhatIsNoListOfTagsAndChangeNothing(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             long revision = client.written("malformed-" + side, "kept");
             long before = client.stateRevision();
@@ -111,7 +111,7 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeOneHeaderSentTwiceAsOneList(Side side) throws IOException {
+    void shouldTakeOneHeaderSentTwiceAsOneList(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             String key = "twice-" + side;
             long revision = client.written(key, "first");

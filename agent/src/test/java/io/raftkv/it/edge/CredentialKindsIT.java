@@ -12,9 +12,9 @@ import io.raftkv.auth.Tokens;
 import io.raftkv.http.RawClient;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import io.raftkv.it.cluster.TokenAdministrator;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
@@ -356,7 +356,7 @@ final class CredentialKindsIT {
         for (TestNode node : cluster.nodes()) {
             for (String route : routes.keySet()) {
                 if (route.startsWith("GET") && routes.get(route).contains("public")) {
-                    HttpAnswer answer = node.getServed(pathOf(route));
+                    TestResponse answer = node.getServed(pathOf(route));
                     assertThat(answer.status()).as(route).isEqualTo(200);
                     assertThat(answer.headers() + answer.text()).as(route).doesNotContain(PRIVATE);
                     assertNoSecret(route, answer.text());
@@ -413,15 +413,15 @@ final class CredentialKindsIT {
         });
     }
 
-    private static HttpAnswer asAdministrator(TestNode node, String target) {
-        HttpAnswer answer = served(node, ADMIN, "GET " + target, null);
+    private static TestResponse asAdministrator(TestNode node, String target) {
+        TestResponse answer = served(node, ADMIN, "GET " + target, null);
         assertThat(answer.status()).as(target).isEqualTo(200);
         return answer;
     }
 
-    private static HttpAnswer served(TestNode node, String token, String request, String body) {
+    private static TestResponse served(TestNode node, String token, String request, String body) {
         return Await.until(request, SOON, () -> {
-            HttpAnswer answer = send(node, token, request, body);
+            TestResponse answer = send(node, token, request, body);
             return answer.status() == 503 || answer.status() == 504 ? null : answer;
         });
     }

@@ -25,7 +25,7 @@ abstract class HeadContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswerHeadAsGetWithoutTheContent(Side side) throws IOException {
+    void shouldAnswerHeadAsGetWithoutTheContent(TargetRole side) throws IOException {
         try (ApiClient client = AGENTS.client(side)) {
             long revision = client.written("head-" + side, "value of some length");
             client.written("head-empty-" + side, "");

@@ -26,7 +26,7 @@ abstract class LargeBodiesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWithoutGrowing(Side side) throws Exception {
+    void shouldRefuseWithoutGrowing(TargetRole side) throws Exception {
         TestNode node = AGENTS.node(side);
         try (ApiClient watch = AGENTS.client(side)) {
             String keys = watch.get("/keys?limit=1000").text();

@@ -32,7 +32,7 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswerEveryQueryAsTheModelDoes(Side side) throws IOException {
+    void shouldAnswerEveryQueryAsTheModelDoes(TargetRole side) throws IOException {
         Random random = random("listings", side);
         Bytes root = Keys.of("list-" + side + "/");
         try (ApiClient writer = AGENTS.client(side);
@@ -49,7 +49,7 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldVisitEachKeyExactlyOnceByCursor(Side side) throws IOException {
+    void shouldVisitEachKeyExactlyOnceByCursor(TargetRole side) throws IOException {
         Random random = random("walks", side);
         Bytes root = Keys.of("walk-" + side + "/");
         try (ApiClient client = AGENTS.client(side)) {
@@ -76,7 +76,7 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldGoOnBehindTheCursorWhateverChangedMeanwhile(Side side) throws IOException {
+    void shouldGoOnBehindTheCursorWhateverChangedMeanwhile(TargetRole side) throws IOException {
         Random random = random("changes under a cursor", side);
         Bytes root = Keys.of("moving-" + side + "/");
         try (ApiClient client = AGENTS.client(side);
@@ -111,7 +111,7 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseCursorsThatNobodyReturned(Side side) throws IOException {
+    void shouldRefuseCursorsThatNobodyReturned(TargetRole side) throws IOException {
         Random random = random("foreign cursors", side);
         Bytes root = Keys.of("cursor-" + side + "/");
         try (ApiClient client = AGENTS.client(side)) {
@@ -167,7 +167,7 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldNotTakeAKeyThatIsNoTextForOneThatSpellsIt(Side side) throws IOException {
+    void shouldNotTakeAKeyThatIsNoTextForOneThatSpellsIt(TargetRole side) throws IOException {
         String root = "spelling-" + side + "/";
         try (ApiClient client = AGENTS.client(side)) {
             client.written(root + "%FF", "binary");
@@ -184,7 +184,7 @@ abstract class ListingsContract {
         }
     }
 
-    private static Random random(String name, Side side) {
+    private static Random random(String name, TargetRole side) {
         long seed = Campaign.of(name, 1, 1).firstSeed();
         System.out.println(name + ", " + side + ": seed " + seed);
         return new Random(seed * 31 + side.ordinal());

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,7 +87,7 @@ final class OutcomesIT {
             byte[] value = key.getBytes(StandardCharsets.UTF_8);
             String outcome;
             try {
-                HttpAnswer answer = switch (random.nextInt(4)) {
+                TestResponse answer = switch (random.nextInt(4)) {
                     case 0 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "*");
                     // A condition that is checked by reading first.
                     case 1 -> Http.send("PUT", node.url("/keys/" + key), value, "If-None-Match", "\"1\", W/\"2\"");
@@ -150,7 +150,7 @@ final class OutcomesIT {
             if (UNKNOWN.contains(outcome)) {
                 continue;
             }
-            HttpAnswer answer = reader.get("/keys/" + entry.getKey());
+            TestResponse answer = reader.get("/keys/" + entry.getKey());
             if (outcome.equals("written")) {
                 assertThat(answer.text()).as("acknowledged: %s", entry.getKey()).isEqualTo(entry.getKey());
             } else {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Past each of its bounds an agent refuses at once and without effect, says when to come back, and recovers by itself.
  */
 final class OverloadIT {
-    /** {@code InFlight.EXCHANGES_MAX}: requests under way at one agent. */
+    /** {@code InFlightRequests.EXCHANGES_MAX}: requests under way at one agent. */
     private static final int UNDER_WAY_MAX = 4096;
 
     private static final int READS_MAX = 20_000;

@@ -3,7 +3,7 @@ package io.raftkv.it.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.http.RawAnswers;
+import io.raftkv.http.RawResponses;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,16 +28,16 @@ abstract class RaftPortContract {
 
     @Test
     void shouldChangeNothingWhateverStrangersSend() throws IOException {
-        TestNode leader = AGENTS.node(Side.LEADER);
-        TestNode follower = AGENTS.node(Side.FOLLOWER);
+        TestNode leader = AGENTS.node(TargetRole.LEADER);
+        TestNode follower = AGENTS.node(TargetRole.FOLLOWER);
         int[] logged = {leader.logText().length(), follower.logText().length()};
         long term = term(leader);
         ProcessMemory before = ProcessMemory.of(leader);
         Campaign.of("hostile frames on the Raft port", FRAMES, TORTURE_FRAMES).forEachSeed(seed -> {
             Random random = new Random(seed);
-            byte[] bytes = HostileFrame.draw(random);
+            byte[] bytes = MalformedFrame.draw(random);
             // After its last byte the peer says that no more will come: whatever it was, the connection ends.
-            RawAnswers.to((random.nextBoolean() ? leader : follower).raftPort(), bytes);
+            RawResponses.to((random.nextBoolean() ? leader : follower).raftPort(), bytes);
         });
         assertUnmoved(leader, follower, term);
         assertThat(ProcessMemory.of(leader).residentBytes() - before.residentBytes())
@@ -50,8 +50,8 @@ abstract class RaftPortContract {
 
     @Test
     void shouldNotGatherAFrameThatNobodyWouldSend() throws Exception {
-        TestNode leader = AGENTS.node(Side.LEADER);
-        TestNode follower = AGENTS.node(Side.FOLLOWER);
+        TestNode leader = AGENTS.node(TargetRole.LEADER);
+        TestNode follower = AGENTS.node(TargetRole.FOLLOWER);
         long term = term(leader);
         ProcessMemory before = ProcessMemory.of(leader);
         ProcessMemory.forgetPeak(leader);
@@ -74,7 +74,7 @@ abstract class RaftPortContract {
 
     private static void flood(TestNode node, int announced) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.raftPort())) {
-            socket.getOutputStream().write(HostileFrame.announcing(announced));
+            socket.getOutputStream().write(MalformedFrame.announcing(announced));
             byte[] piece = new byte[1 << 20];
             for (int sent = 0; sent < Math.min(announced, FLOOD_BYTES) - piece.length; sent += piece.length) {
                 socket.getOutputStream().write(piece);

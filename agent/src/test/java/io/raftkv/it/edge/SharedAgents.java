@@ -74,11 +74,11 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
     }
 
     /** The node on this side of forwarding, and a client for it. */
-    ApiClient client(Side side) throws IOException {
+    ApiClient client(TargetRole side) throws IOException {
         return ApiClient.of(node(side));
     }
 
-    TestNode node(Side side) {
-        return side == Side.LEADER ? CLUSTER.awaitLeader() : CLUSTER.awaitFollower();
+    TestNode node(TargetRole side) {
+        return side == TargetRole.LEADER ? CLUSTER.awaitLeader() : CLUSTER.awaitFollower();
     }
 }

@@ -14,7 +14,7 @@ final class SharedClusterIT {
     }
 
     @Nested
-    final class OddKeys extends OddKeysContract {}
+    final class OddKeys extends KeyEncodingContract {}
 
     @Nested
     final class Conditions extends ConditionsContract {}
@@ -32,7 +32,7 @@ final class SharedClusterIT {
     final class Head extends HeadContract {}
 
     @Nested
-    final class Refusals extends RefusalsContract {}
+    final class Refusals extends ErrorResponsesContract {}
 
     @Nested
     final class TruncatedBodies extends TruncatedBodiesContract {}

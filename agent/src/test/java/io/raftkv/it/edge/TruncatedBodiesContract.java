@@ -2,7 +2,7 @@ package io.raftkv.it.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.http.RawAnswers;
+import io.raftkv.http.RawResponses;
 import io.raftkv.it.cluster.TestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +19,9 @@ abstract class TruncatedBodiesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldStoreNothingOfARequestThatIsCutAnywhere(Side side) throws IOException {
+    void shouldStoreNothingOfARequestThatIsCutAnywhere(TargetRole side) throws IOException {
         TestNode node = AGENTS.node(side);
-        try (ApiClient watch = AGENTS.client(Side.LEADER)) {
+        try (ApiClient watch = AGENTS.client(TargetRole.LEADER)) {
             for (String request : requests("cut-" + side)) {
                 boolean deletes = request.startsWith("DELETE");
                 if (deletes) {
@@ -34,19 +34,19 @@ abstract class TruncatedBodiesContract {
                 int last = request.contains("chunked") ? whole.length - 2 : whole.length;
                 for (int end = 1; end < last; end++) {
                     byte[] part = Arrays.copyOf(whole, end);
-                    RawAnswers answers = RawAnswers.to(node.httpPort(), part);
+                    RawResponses answers = RawResponses.to(node.httpPort(), part);
                     assertThat(answers.statuses())
                             .as("cut at %d of %s", end, request)
                             .allMatch(status -> status == 400);
                     if (end % 3 == 0) {
-                        RawAnswers.abandoned(node.httpPort(), part);
+                        RawResponses.abandoned(node.httpPort(), part);
                     }
                 }
                 assertThat(watch.stateRevision()).as("nothing of %s", request).isEqualTo(before);
                 assertThat(watch.get("/keys/cut-" + side).status()).isEqualTo(deletes ? 200 : 404);
 
                 // Not cut, the same bytes do store: what was refused above was the cut.
-                assertThat(RawAnswers.to(node.httpPort(), whole).statuses()).allMatch(status -> status / 100 == 2);
+                assertThat(RawResponses.to(node.httpPort(), whole).statuses()).allMatch(status -> status / 100 == 2);
                 assertThat(watch.stateRevision()).isEqualTo(before + 1);
                 assertThat(watch.delete("cut-" + side).status()).isEqualTo(204);
             }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * data could have told them, watchers miss nothing, nothing expires early, no lock has two holders, and afterwards every node answers and all replicas are equal.
  */
 class LinearizabilityIT {
-    /** Together with those of {@link LinearizabilityOfFiveIT} every kind once. */
+    /** Together with those of {@link FiveNodeLinearizabilityIT} every kind once. */
     static final int FAULTS = Campaign.scaled(11, 16);
 
     @RegisterExtension
@@ -19,7 +19,7 @@ class LinearizabilityIT {
     @Test
     void shouldStayLinearizableWithThreeNodes() {
         Campaign.of("faults on three nodes", 1, 10)
-                .forEachSeed(seed -> JudgedCluster.run(
+                .forEachSeed(seed -> VerifiedClusterRun.run(
                         cluster,
                         3,
                         seed,

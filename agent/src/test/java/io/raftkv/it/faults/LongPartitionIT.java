@@ -3,9 +3,9 @@ package io.raftkv.it.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class LongPartitionIT {
 
     private static boolean answers(TestNode node) {
         try {
-            HttpAnswer read = Http.send(PATIENCE, "GET", node.url("/keys/key"), null);
+            TestResponse read = Http.send(PATIENCE, "GET", node.url("/keys/key"), null);
             return read.status() == 404
                     && Http.send(PATIENCE, "DELETE", node.url("/keys/key"), null)
                                     .status()

@@ -50,7 +50,7 @@ class MinorityIT {
 
         TestNode elsewhere = majority.get(0);
         int refused;
-        try (Askers askers = Askers.start(minority, "key", 2)) {
+        try (MinorityClients askers = MinorityClients.start(minority, "key", 2)) {
             Await.that(
                     "the majority acknowledges",
                     NEW_LEADER_WITHIN,

@@ -1,11 +1,11 @@
 package io.raftkv.it.faults;
 
-import io.raftkv.it.clients.Tally;
+import io.raftkv.it.clients.NamedCounters;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.Http;
-import io.raftkv.it.cluster.HttpAnswer;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class Operator {
 
     private final TestCluster cluster;
     private final Random random;
-    private final Tally procedures = new Tally();
+    private final NamedCounters procedures = new NamedCounters();
 
     Operator(TestCluster cluster, Random random) {
         this.cluster = cluster;
@@ -33,7 +33,7 @@ final class Operator {
     }
 
     /** What was tried, and what came of it. */
-    Tally procedures() {
+    NamedCounters procedures() {
         return procedures;
     }
 
@@ -107,7 +107,7 @@ final class Operator {
 
     private static void post(TestNode node, String path, String json) {
         Await.that(path + " at " + node.id() + ": " + json, DONE_WITHIN, () -> {
-            HttpAnswer answer = Http.send(
+            TestResponse answer = Http.send(
                     DONE_WITHIN,
                     "POST",
                     node.url(path),

@@ -2,13 +2,13 @@ package io.raftkv.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkv.it.clients.JudgedClients;
 import io.raftkv.it.clients.KvClient;
+import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.clients.Workload;
 import io.raftkv.it.cluster.Await;
 import io.raftkv.it.cluster.TestCluster;
 import io.raftkv.it.cluster.TestNode;
-import io.raftkv.linearizability.Evidence;
+import io.raftkv.linearizability.CheckMode;
 import io.raftkv.linearizability.History;
 import io.raftkv.linearizability.HistoryChecker;
 import io.raftkv.linearizability.Verdict;
@@ -34,7 +34,7 @@ class StaleReadIT {
             FaultCluster.start(cluster, network);
             TestNode leader = cluster.awaitLeader();
             try (Workload workload =
-                    Workload.start(cluster.nodes(), new KvClient(history, true), JudgedClients.BUSY, 1)) {
+                    Workload.start(cluster.nodes(), new KvClient(history, true), VerifiedClients.BUSY, 1)) {
                 network.ids().stream()
                         .filter(id -> !id.equals(leader.id()))
                         .forEach(other -> network.cutBothWays(leader.id(), other));
@@ -53,7 +53,7 @@ class StaleReadIT {
             }
             network.heal();
         }
-        for (Evidence evidence : Evidence.values()) {
+        for (CheckMode evidence : CheckMode.values()) {
             Verdict verdict = HistoryChecker.check(history.operations(), evidence);
             System.out.println("stale reads by " + evidence + ": " + verdict);
             assertThat(verdict).isInstanceOf(Verdict.Violation.class);

@@ -40,7 +40,7 @@ class IdentityPowerCutTest {
         private final Random random;
         private final SimulatedDisk disk;
         private final StartingNode node;
-        private Optional<Identity> told = Optional.empty();
+        private Optional<StoredIdentity> told = Optional.empty();
         private Optional<FenceRecord> fence = Optional.empty();
         private long entriesKept;
 
@@ -83,7 +83,7 @@ class IdentityPowerCutTest {
         }
 
         private void requireRemembered(PreparedNode prepared) {
-            Identity now = prepared.identity();
+            StoredIdentity now = prepared.identity();
             told.ifPresent(before -> {
                 assertThat(now.clusterId()).isEqualTo(before.clusterId());
                 assertThat(now.instanceId()).isEqualTo(before.instanceId());

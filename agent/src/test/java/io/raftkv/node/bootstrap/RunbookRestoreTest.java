@@ -34,7 +34,7 @@ class RunbookRestoreTest {
     void makeABackup() throws Exception {
         backup = directory.resolve("backup/snapshots");
         node = new StartingNode(directory.resolve("node1"), "node1", "raft.bootstrap=true");
-        try (Life life = node.live(40)) {
+        try (NodeIncarnation life = node.live(40)) {
             life.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
             life.write("kept", 20).snapshot();
             StartingNode.copyOver(node.data.resolve("snapshots"), backup);
@@ -50,7 +50,7 @@ class RunbookRestoreTest {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
 
         try (PreparedNode prepared = node.start();
-                Life life = new Life(prepared, 41)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
             assertThat(life.has("kept19")).isTrue();
             assertThat(life.has("later0")).isFalse();
             assertThat(prepared.initialMembership().voters()).hasSize(1);
@@ -60,7 +60,7 @@ class RunbookRestoreTest {
     /** {@code cp} forces nothing, and the power may fail right after the start. */
     @Test
     void shouldMakeDurableWhatItWasGivenBeforeItFoundsOnIt() throws Exception {
-        try (Life life = node.live(41)) {
+        try (NodeIncarnation life = node.live(41)) {
             for (int i = 0; i < 5; i++) {
                 life.commit(List.of(new Mutation.Put(Bytes.utf8("large" + i), Bytes.wrap(new byte[40_000]))));
             }
@@ -142,7 +142,7 @@ class RunbookRestoreTest {
         node.removeRaft();
 
         try (PreparedNode prepared = node.start();
-                Life life = new Life(prepared, 41)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
             assertThat(life.has("kept19")).isTrue();
             assertThat(life.has("later0")).isFalse();
             assertThat(node.setAside()).contains("snapshots/snapshot-41");
@@ -176,7 +176,7 @@ class RunbookRestoreTest {
         node.removeRaft();
 
         try (PreparedNode prepared = node.start();
-                Life life = new Life(prepared, 41)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
             assertThat(life.has("unsnapshotted4")).isTrue();
             assertThat(prepared.snapshot().orElseThrow().manifest().index()).isEqualTo(41);
             assertThat(prepared.identity().foundingIndex()).isEqualTo(46);
@@ -207,14 +207,14 @@ class RunbookRestoreTest {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
-        Identity founded;
+        StoredIdentity founded;
         try (PreparedNode prepared = node.start();
-                Life life = new Life(prepared, 41)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
             founded = prepared.identity();
             life.write("after", 3);
         }
         try (PreparedNode prepared = node.start();
-                Life life = new Life(prepared, 42)) {
+                NodeIncarnation life = new NodeIncarnation(prepared, 42)) {
             assertThat(prepared.identity().epoch()).isEqualTo(founded.epoch());
             assertThat(prepared.identity().instanceId()).isEqualTo(founded.instanceId());
             assertThat(prepared.identity().bootCounter()).isEqualTo(founded.bootCounter() + 1);
@@ -228,11 +228,11 @@ class RunbookRestoreTest {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
-        try (Life life = node.live(41)) {
+        try (NodeIncarnation life = node.live(41)) {
             life.write("after", 3);
         }
         node.removeRaft();
-        try (Life life = node.live(42)) {
+        try (NodeIncarnation life = node.live(42)) {
             assertThat(life.has("after2")).isTrue();
         }
     }

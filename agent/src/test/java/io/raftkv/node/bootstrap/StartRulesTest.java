@@ -227,7 +227,7 @@ class StartRulesTest {
     @Test
     void shouldNeverStartOnHalfOfWhatBelongsHere() {
         for (Combination c : combinations()) {
-            FilesFound files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
+            DataDirectoryStatus files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
@@ -245,7 +245,7 @@ class StartRulesTest {
             if (!c.newcomer()) {
                 continue;
             }
-            FilesFound files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, false, true);
+            DataDirectoryStatus files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, false, true);
             StartDecision decision = StartRules.decide(
                     files,
                     new StartSettings(c.enabled, c.bootstrap, c.joinAddr),
@@ -289,7 +289,7 @@ class StartRulesTest {
                 "node1");
     }
 
-    private static FilesFound files(
+    private static DataDirectoryStatus files(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
@@ -298,7 +298,7 @@ class StartRulesTest {
         return files(raft, wal, snapshots, situation, movedAway, false, false);
     }
 
-    private static FilesFound files(
+    private static DataDirectoryStatus files(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
@@ -306,7 +306,7 @@ class StartRulesTest {
             boolean movedAway,
             boolean halfMoved,
             boolean halfJoined) {
-        return new FilesFound(
+        return new DataDirectoryStatus(
                 raft,
                 "raft text",
                 wal,
@@ -321,7 +321,7 @@ class StartRulesTest {
 
     private static Kind kind(StartDecision decision) {
         if (decision instanceof StartDecision.Found found) {
-            boolean snapshot = found.basis() == StartDecision.Found.Basis.SNAPSHOT;
+            boolean snapshot = found.basis() == StartDecision.Found.InitialState.SNAPSHOT;
             return switch (found.log()) {
                 case NONE_FOUND -> snapshot ? FOUND_FROM_SNAPSHOT : FOUND_EMPTY;
                 case REPLAYED -> snapshot ? FOUND_FROM_SNAPSHOT_AND_LOG : FOUND_FROM_LOG;

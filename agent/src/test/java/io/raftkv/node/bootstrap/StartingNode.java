@@ -11,7 +11,7 @@ import io.raftkv.config.InvalidConfigException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.it.cluster.FreePorts;
-import io.raftkv.node.member.DescribedNode;
+import io.raftkv.node.member.TestNodeDescriptions;
 import io.raftkv.wal.WalListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,12 +62,12 @@ public final class StartingNode {
     }
 
     public PreparedNode start() throws StartRefusedException, IOException, InterruptedException {
-        return NodeStart.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.UNHEARD);
+        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.UNHEARD);
     }
 
     /** Starts it and lets it live. */
-    public Life live(long term) throws Exception {
-        return new Life(start(), term);
+    public NodeIncarnation live(long term) throws Exception {
+        return new NodeIncarnation(start(), term);
     }
 
     AgentConfig config() {
@@ -84,7 +84,7 @@ public final class StartingNode {
         hellos.put(
                 url,
                 new PeerHello(
-                        DescribedNode.at(nodeId, nodeId + ":7000", url),
+                        TestNodeDescriptions.at(nodeId, nodeId + ":7000", url),
                         clusterId,
                         1,
                         "Follower",
@@ -158,7 +158,7 @@ public final class StartingNode {
         Files.delete(probe);
     }
 
-    private final class World implements ClusterContacts {
+    private final class World implements PeerClient {
         @Override
         public synchronized CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
             asked.add(mine);

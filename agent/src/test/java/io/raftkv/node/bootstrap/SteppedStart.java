@@ -75,10 +75,10 @@ public final class SteppedStart {
         }
     }
 
-    /** As {@link NodeStart#prepare}. */
-    public static PreparedNode prepare(AgentConfig config, Disk disk, ClusterContacts contacts, World world)
+    /** As {@link NodeStartup#prepare}. */
+    public static PreparedNode prepare(AgentConfig config, Disk disk, PeerClient contacts, World world)
             throws StartRefusedException, IOException, InterruptedException {
-        return NodeStart.prepare(new StartupContext(
+        return NodeStartup.prepare(new StartupContext(
                 config,
                 new Environment(world),
                 disk,
@@ -96,13 +96,13 @@ public final class SteppedStart {
 
         @Override
         public BootstrapCheckResult askBeforeFounding(
-                AgentConfig config, ClusterContacts contacts, String version, Inspection found) {
+                AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found) {
             List<PeerHello> answers = new ArrayList<>();
-            PeerHello mine = FoundingProbe.hello(config, version, found);
-            for (String url : FoundingProbe.targets(config, found)) {
+            PeerHello mine = BootstrapCheck.hello(config, version, found);
+            for (String url : BootstrapCheck.targets(config, found)) {
                 contacts.hello(url, mine).handle((answer, failure) -> answer != null && answers.add(answer));
             }
-            return FoundingProbe.heard(config, answers, world.caller(config));
+            return BootstrapCheck.heard(config, answers, world.caller(config));
         }
 
         @Override

@@ -6,8 +6,8 @@ import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
-import io.raftkv.command.Space;
 import io.raftkv.statemachine.KvStateMachine;
 import io.raftkv.statemachine.MemoryKeySpace;
 import java.time.Duration;
@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sessions and expiry over the real state machine, with a log that commits at once and a time that the test moves. */
-public final class SteppedExpiry implements LeadingNode {
+public final class SteppedExpiry implements LeaderOperations {
     final MemoryKeySpace state = new MemoryKeySpace();
     private final KvStateMachine machine = new KvStateMachine(state);
     long nanos;
     long term = 1;
-    final Deadlines deadlines = new Deadlines(state, () -> nanos);
-    final Expiry expiry = new Expiry(deadlines, this, () -> nanos);
-    public final Sessions service = new Sessions(deadlines, this, expiry, state, Runnable::run);
+    final ExpiryState deadlines = new ExpiryState(state, () -> nanos);
+    final ExpiryScheduler expiry = new ExpiryScheduler(deadlines, this, () -> nanos);
+    public final RaftSessionService service = new RaftSessionService(deadlines, this, expiry, state, Runnable::run);
     final List<CommandGroup> log = new ArrayList<>();
 
     Optional<ApiException> refusal = Optional.empty();
@@ -40,7 +40,7 @@ public final class SteppedExpiry implements LeadingNode {
     void pass(Duration time) {
         long until = nanos + time.toNanos();
         while (nanos < until) {
-            nanos = Math.min(until, nanos + (deadlines.needLooks() ? expiry.turn() : Expiry.LOOK_NANOS));
+            nanos = Math.min(until, nanos + (deadlines.needLooks() ? expiry.turn() : ExpiryScheduler.LOOK_NANOS));
         }
     }
 
@@ -87,9 +87,9 @@ public final class SteppedExpiry implements LeadingNode {
         }
         ClockReading clock = command.isTimed() ? deadlines.reading() : null;
         log.add(new CommandGroup(0, clock, List.of(command)));
-        KvStateMachine.Applied applied = machine.apply(new LogPosition(term, log.size()), log.get(log.size() - 1));
+        KvStateMachine.AppliedEntry applied = machine.apply(new LogPosition(term, log.size()), log.get(log.size() - 1));
         applied.changes().forEach((key, value) -> {
-            if (key.space() == Space.SYSTEM) {
+            if (key.space() == KeyNamespace.SYSTEM) {
                 deadlines.applied(key.key(), value);
             }
         });

@@ -1,14 +1,14 @@
 package io.raftkv.node.fencing;
 
-import static io.raftkv.node.cluster.IntroducedNode.SELF;
-import static io.raftkv.node.cluster.IntroducedNode.from;
+import static io.raftkv.node.cluster.HelloFixture.SELF;
+import static io.raftkv.node.cluster.HelloFixture.from;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.IntroducedNode;
-import io.raftkv.node.cluster.IntroducedNode.Greeting;
-import io.raftkv.node.fencing.Fence.PeerJudgement;
-import io.raftkv.node.fencing.Fence.PeerJudgement.Verdict;
+import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.HelloFixture.Greeting;
+import io.raftkv.node.fencing.NodeFencer.FencingPolicy;
+import io.raftkv.node.fencing.NodeFencer.FencingPolicy.Verdict;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.PeerAddress;
@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** The table of what an answer means, line by line. This node: cluster C, epoch 1, instance i1, start 5, applied 10. */
 final class PeerJudgementTest {
-    private static final EngineStatus LEADERLESS = IntroducedNode.status(EngineRole.FOLLOWER, Optional.empty(), 10);
+    private static final EngineStatus LEADERLESS = HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), 10);
     private static final EngineStatus LED =
-            IntroducedNode.status(EngineRole.FOLLOWER, Optional.of(new PeerAddress("node2", 7000)), 10);
+            HelloFixture.status(EngineRole.FOLLOWER, Optional.of(new PeerAddress("node2", 7000)), 10);
 
     private static void judged(EngineStatus own, Greeting answer, Verdict expected) {
-        assertThat(PeerJudgement.judge(SELF, own, true, answer.hello())).isEqualTo(expected);
+        assertThat(FencingPolicy.judge(SELF, own, true, answer.hello())).isEqualTo(expected);
     }
 
     @Test
@@ -76,11 +76,11 @@ final class PeerJudgementTest {
 
     @Test
     void shouldBelieveOnlyALeaderBeforeItsOwnJoinIsApplied() {
-        EngineStatus empty = IntroducedNode.status(EngineRole.FOLLOWER, Optional.empty(), 0);
+        EngineStatus empty = HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), 0);
         Greeting restarted = from("node2").applied(90).recorded("i1", null, true);
 
-        assertThat(PeerJudgement.judge(SELF, empty, false, restarted.hello())).isEqualTo(Verdict.FINE);
-        assertThat(PeerJudgement.judge(SELF, empty, false, restarted.leads().hello()))
+        assertThat(FencingPolicy.judge(SELF, empty, false, restarted.hello())).isEqualTo(Verdict.FINE);
+        assertThat(FencingPolicy.judge(SELF, empty, false, restarted.leads().hello()))
                 .isEqualTo(Verdict.REMOVED);
     }
 }

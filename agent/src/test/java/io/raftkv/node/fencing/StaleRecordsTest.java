@@ -8,16 +8,16 @@ import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
 import io.raftkv.command.Mutation;
 import io.raftkv.node.cluster.BootId;
-import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.NodeIdentity;
 import io.raftkv.node.cluster.ServingGate;
-import io.raftkv.node.fencing.Fence.PeerJudgement;
-import io.raftkv.node.fencing.Fence.PeerJudgement.Verdict;
-import io.raftkv.node.member.Introductions;
-import io.raftkv.node.member.MembershipIntents;
+import io.raftkv.node.fencing.NodeFencer.FencingPolicy;
+import io.raftkv.node.fencing.NodeFencer.FencingPolicy.Verdict;
+import io.raftkv.node.member.HelloHandler;
+import io.raftkv.node.member.MembershipReconciler;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
 import io.raftkv.raft.Membership;
@@ -47,7 +47,7 @@ class StaleRecordsTest {
     void shouldNotBelieveRecordsThatMayBeOlderThanThisNodesLog(long appliedThere, Verdict expected) {
         EngineStatus own = new StoppedEngine(54, 60).status();
 
-        assertThat(PeerJudgement.judge(SELF, own, true, answer(appliedThere))).isEqualTo(expected);
+        assertThat(FencingPolicy.judge(SELF, own, true, answer(appliedThere))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -89,24 +89,19 @@ class StaleRecordsTest {
         return directory;
     }
 
-    private static Introductions introductions(EngineRole role, boolean leads, MemberDirectory directory) {
+    private static HelloHandler introductions(EngineRole role, boolean leads, MemberDirectory directory) {
         ServingGate gate = new ServingGate();
-        return new Introductions(
+        return new HelloHandler(
                 SELF,
                 inRole(role),
                 directory,
                 gate,
-                new StateHashHistory("node1", Set::of, text -> {}, raised -> {}),
+                new DivergenceDetector("node1", Set::of, text -> {}, raised -> {}),
                 new MatchIndexStore(),
                 new PeerHelloCache(() -> 0),
-                new Fence(
-                        SELF,
-                        new StoppedEngine(0, 0),
-                        gate,
-                        () -> true,
-                        new IntroducedNode.Remembered(),
-                        failure -> {}),
-                new MembershipIntents(SELF, directory, null, null, null, null, () -> leads),
+                new NodeFencer(
+                        SELF, new StoppedEngine(0, 0), gate, () -> true, new HelloFixture.Remembered(), failure -> {}),
+                new MembershipReconciler(SELF, directory, null, null, null, null, () -> leads),
                 () -> null);
     }
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.command.Mutation;
-import io.raftkv.node.cluster.IntroducedNode;
+import io.raftkv.node.cluster.HelloFixture;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.fencing.LogReach.MemberReach;
-import io.raftkv.node.fencing.LogReach.Reached;
+import io.raftkv.node.fencing.MatchIndexRecorder.MatchIndexes;
+import io.raftkv.node.fencing.MatchIndexRecorder.MemberMatchIndex;
 import io.raftkv.node.fencing.MatchIndexStore;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
@@ -48,7 +48,7 @@ final class ClusterViewTest {
     void shouldListExactlyTheConfigurationAndWhoIsBetweenTheTwoStepsOfAPromotion() {
         int states = Place.values().length * RECORDS.length;
         for (int world = 0; world < states * states * states; world++) {
-            List<PeerAddress> voters = new ArrayList<>(List.of(IntroducedNode.SELF.address()));
+            List<PeerAddress> voters = new ArrayList<>(List.of(HelloFixture.SELF.address()));
             List<PeerAddress> nonvoters = new ArrayList<>();
             List<String> expected = new ArrayList<>(List.of("node1:7000=Voter"));
             MemberDirectory directory = new MemberDirectory();
@@ -87,11 +87,11 @@ final class ClusterViewTest {
     @ParameterizedTest
     @CsvSource({"VOTER,true", "PROMOTING,true", "NONVOTER,false", ",true"})
     void shouldAwaitAVoteUntilItHasIt(MemberIntent intent, boolean awaits) {
-        PeerAddress own = IntroducedNode.SELF.address();
+        PeerAddress own = HelloFixture.SELF.address();
         PeerAddress founder = new PeerAddress("host1", 7000);
         MemberDirectory directory = new MemberDirectory();
         if (intent != null) {
-            record(directory, IntroducedNode.SELF.nodeId(), own, intent);
+            record(directory, HelloFixture.SELF.nodeId(), own, intent);
         }
 
         assertThat(view(new Membership(List.of(founder), List.of(own)), directory)
@@ -110,13 +110,13 @@ final class ClusterViewTest {
         record(directory, "id1", away, MemberIntent.VOTER);
         record(directory, "id2", replaced, MemberIntent.VOTER);
         MatchIndexStore reach = new MatchIndexStore();
-        Mutation.Put put = (Mutation.Put) MatchIndexStore.put(new Reached(
+        Mutation.Put put = (Mutation.Put) MatchIndexStore.put(new MatchIndexes(
                 900,
                 List.of(
-                        new MemberReach(away.toString(), null, "i", 880),
-                        new MemberReach(replaced.toString(), null, "of its old disk", 900))));
+                        new MemberMatchIndex(away.toString(), null, "i", 880),
+                        new MemberMatchIndex(replaced.toString(), null, "of its old disk", 900))));
         reach.applied(put.key(), new StoredValue(1, put.value()));
-        Membership membership = new Membership(List.of(IntroducedNode.SELF.address(), away, replaced), List.of());
+        Membership membership = new Membership(List.of(HelloFixture.SELF.address(), away, replaced), List.of());
         PeerProgress unreachable = new PeerProgress(0, 60_000, false);
 
         ClusterView view = view(
@@ -130,7 +130,7 @@ final class ClusterViewTest {
 
     private static void record(MemberDirectory directory, String id, PeerAddress address, MemberIntent intent) {
         Mutation.Put put = (Mutation.Put)
-                MemberDirectory.put(new MemberRecord(DescribedNode.at(id, address.toString(), null), intent));
+                MemberDirectory.put(new MemberRecord(TestNodeDescriptions.at(id, address.toString(), null), intent));
         directory.applied(put.key(), new StoredValue(1, put.value()));
     }
 
@@ -164,6 +164,6 @@ final class ClusterViewTest {
             }
         };
         return new ClusterView(
-                IntroducedNode.SELF, engine, directory, new PeerHelloCache(() -> 0), reach, Duration.ofSeconds(2));
+                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), reach, Duration.ofSeconds(2));
     }
 }

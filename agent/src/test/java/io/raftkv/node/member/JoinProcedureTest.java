@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
 import io.raftkv.api.ErrorCode;
-import io.raftkv.api.Formats;
+import io.raftkv.api.SupportedFormats;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.node.NodeDescription;
-import io.raftkv.node.bootstrap.OwnFormats;
-import io.raftkv.node.cluster.CommonFormats;
+import io.raftkv.node.bootstrap.AgentFormats;
+import io.raftkv.node.cluster.FormatNegotiation;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
 import io.raftkv.node.cluster.MemberRecords;
@@ -106,26 +106,27 @@ class JoinProcedureTest {
     /** A later program may have taught the others what this one does not know. */
     @Test
     void shouldRefuseAProgramThatCannotReadWhatTheClusterWrites() {
-        Formats later = new Formats(Map.of("command", 3), Map.of("command", 2));
+        SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));
         Map<String, Integer> updated = Map.of("command", 3);
 
-        CommonFormats.require(updated, "node4", "1.3.0", later);
-        CommonFormats.require(Map.of(), "node4", "1.0.0", Formats.NOT_ANNOUNCED);
-        assertThatThrownBy(() -> CommonFormats.require(updated, "node4", "1.0.0", Formats.NOT_ANNOUNCED))
+        FormatNegotiation.require(updated, "node4", "1.3.0", later);
+        FormatNegotiation.require(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
+        assertThatThrownBy(() -> FormatNegotiation.require(updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("node4 runs raftkv-agent 1.0.0")
                 .hasMessageContaining("this cluster writes version 3");
-        assertThatThrownBy(() -> CommonFormats.require(Map.of(), "node4", "1.3.0", later))
+        assertThatThrownBy(() -> FormatNegotiation.require(Map.of(), "node4", "1.3.0", later))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
     }
 
     @Test
     void shouldAdmitAnEarlierProgramUntilThereAreTokensOrLifetimes() {
-        CommonFormats.require(Map.of(), "node4", "1.1.0", Formats.NOT_ANNOUNCED);
-        for (Map<String, Integer> written : List.of(Map.of("access", 2), OwnFormats.TIMED)) {
-            CommonFormats.require(written, "node4", "1.2.0", OwnFormats.READ);
-            assertThatThrownBy(() -> CommonFormats.require(written, "node4", "1.1.0", Formats.NOT_ANNOUNCED))
+        FormatNegotiation.require(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
+        for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.TIMED)) {
+            FormatNegotiation.require(written, "node4", "1.2.0", AgentFormats.READ);
+            assertThatThrownBy(
+                            () -> FormatNegotiation.require(written, "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED))
                     .hasMessageContaining("but this cluster writes version 2");
         }
     }

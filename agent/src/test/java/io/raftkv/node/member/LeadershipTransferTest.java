@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkv.api.cluster.PeerHello;
 import io.raftkv.api.cluster.TransferRequest;
 import io.raftkv.api.node.NodeDescription;
-import io.raftkv.node.cluster.IntroducedNode;
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.fencing.HelloSender;
 import io.raftkv.node.fencing.MatchIndexStore;
-import io.raftkv.node.fencing.PeerExchange;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
 import io.raftkv.raft.EngineStatus;
@@ -77,7 +77,7 @@ final class LeadershipTransferTest {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
         says("node3", true);
-        nanos.addAndGet(PeerExchange.HEARD_WITHIN.toNanos() + 1);
+        nanos.addAndGet(HelloSender.HEARD_WITHIN.toNanos() + 1);
 
         assertThat(chosen()).isEqualTo("node3");
     }
@@ -178,18 +178,17 @@ final class LeadershipTransferTest {
 
     private LeadershipTransfer transfer(RaftEngine engine, Duration timeout) {
         MemberDirectory directory = new MemberDirectory();
-        ClusterView view =
-                new ClusterView(IntroducedNode.SELF, engine, directory, peers, new MatchIndexStore(), WINDOW);
-        return new LeadershipTransfer(engine, view, new Leadership(engine, directory), WINDOW, timeout);
+        ClusterView view = new ClusterView(HelloFixture.SELF, engine, directory, peers, new MatchIndexStore(), WINDOW);
+        return new LeadershipTransfer(engine, view, new LeaderTracker(engine, directory), WINDOW, timeout);
     }
 
     /** Hands leadership over as soon as it is asked. */
     private class ObedientEngine extends RaftEngineStub {
-        private PeerAddress leader = IntroducedNode.SELF.address();
+        private PeerAddress leader = HelloFixture.SELF.address();
 
         @Override
         public EngineStatus status() {
-            boolean leads = leader.equals(IntroducedNode.SELF.address());
+            boolean leads = leader.equals(HelloFixture.SELF.address());
             return new EngineStatus(
                     leads ? EngineRole.LEADER : EngineRole.FOLLOWER,
                     Optional.of(leader),
@@ -197,7 +196,7 @@ final class LeadershipTransferTest {
                     leads ? 110 : 111,
                     110,
                     110,
-                    new Membership(List.of(IntroducedNode.SELF.address(), NODE2, NODE3), List.of()));
+                    new Membership(List.of(HelloFixture.SELF.address(), NODE2, NODE3), List.of()));
         }
 
         @Override

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.api.ApiException;
-import io.raftkv.node.cluster.ConfigurationChanges;
-import io.raftkv.node.cluster.IntroducedNode;
-import io.raftkv.node.cluster.Leadership;
+import io.raftkv.node.cluster.HelloFixture;
+import io.raftkv.node.cluster.LeaderTracker;
 import io.raftkv.node.cluster.MemberDirectory;
 import io.raftkv.node.cluster.MemberIntent;
 import io.raftkv.node.cluster.MemberRecord;
-import io.raftkv.node.cluster.SystemRecords;
+import io.raftkv.node.cluster.MembershipWriter;
+import io.raftkv.node.cluster.SystemRecordCache;
 import io.raftkv.node.fencing.MatchIndexStore;
 import io.raftkv.node.fencing.PeerHelloCache;
 import io.raftkv.raft.EngineRole;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** A removal that an earlier leader has begun, and died: the votes that it had counted are fewer now. */
 class RemoveProcedureTest {
     private static final Duration WINDOW = Duration.ofMillis(1);
-    private static final PeerAddress SELF = IntroducedNode.SELF.address();
+    private static final PeerAddress SELF = HelloFixture.SELF.address();
     private static final PeerAddress FORMER_LEADER = PeerAddress.parse("node2:7000");
     private static final PeerAddress LEAVING = PeerAddress.parse("node3:7000");
 
@@ -76,14 +76,14 @@ class RemoveProcedureTest {
     private void carryOn() {
         MemberDirectory directory = new MemberDirectory();
         MemberRecord member =
-                new MemberRecord(DescribedNode.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
-        directory.applied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecords.encode(member)));
-        Leadership leadership = new Leadership(engine, directory);
+                new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
+        directory.applied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
+        LeaderTracker leadership = new LeaderTracker(engine, directory);
         ClusterView view = new ClusterView(
-                IntroducedNode.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexStore(), WINDOW);
+                HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexStore(), WINDOW);
         LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, WINDOW, WINDOW);
-        ConfigurationChanges changes = new ConfigurationChanges(engine, null, leadership, () -> true, WINDOW);
-        new RemoveProcedure(IntroducedNode.SELF, directory, changes, transfer).carryOn(member);
+        MembershipWriter changes = new MembershipWriter(engine, null, leadership, () -> true, WINDOW);
+        new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer).carryOn(member);
     }
 
     /** What comes after it is not this test's. */

@@ -6,9 +6,9 @@ import io.raftkv.api.ApiException;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.LogPosition;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.statemachine.ApplyResult;
 import io.raftkv.statemachine.CommittedEntry;
 import io.raftkv.statemachine.KeyChange;
@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Watches on a real state machine, without their thread: the test moves the clock, and answers for engine and clients. */
-final class SteppedWatches implements WatchedNode {
+final class SteppedWatches implements WatchBackend {
     static final long HELD_BYTES = 1 << 20;
 
     /** Every change of the data space, as the state machine's own listener tells it. */
@@ -31,7 +31,7 @@ final class SteppedWatches implements WatchedNode {
 
     final MemoryKeySpace state = new MemoryKeySpace();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
-    final Watches watches;
+    final WatchHub watches;
     Optional<ApiException> refusal = Optional.empty();
     /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
     boolean confirming = true;
@@ -42,7 +42,7 @@ final class SteppedWatches implements WatchedNode {
     long nanos;
 
     private final KvStateMachine machine = new KvStateMachine(state, change -> {
-        if (change.space() == Space.DATA) {
+        if (change.space() == KeyNamespace.DATA) {
             log.add(change);
         }
     });
@@ -51,7 +51,7 @@ final class SteppedWatches implements WatchedNode {
     private final WatchEncoder object = new Numbering(false);
 
     SteppedWatches() {
-        watches = new Watches(this, 0, WatchLimits.of(ChangeHistory.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
+        watches = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
     }
 
     /** Encodes news as their number, with the size that they would have. */
@@ -80,7 +80,7 @@ final class SteppedWatches implements WatchedNode {
     }
 
     /** A client that takes each write at once, unless it is {@link #stalled}. */
-    final class Client implements Receiver {
+    final class Client implements WatchSink {
         final List<WatchResponse> got = new ArrayList<>();
         WatchSubscription subscription;
         WatchTermination ending;
@@ -156,7 +156,9 @@ final class SteppedWatches implements WatchedNode {
 
     void put(String key, int valueBytes) {
         apply(new Command.Write(
-                Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes])))));
+                KeyNamespace.DATA,
+                List.of(),
+                List.of(new Mutation.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes])))));
         settle();
     }
 
@@ -184,7 +186,7 @@ final class SteppedWatches implements WatchedNode {
 
     void pass(Duration time) {
         for (long until = nanos + time.toNanos(); nanos < until; ) {
-            nanos = Math.min(until, nanos + Watchers.LOOK_NANOS);
+            nanos = Math.min(until, nanos + WatcherRegistry.LOOK_NANOS);
             settle();
         }
     }
@@ -217,12 +219,12 @@ final class SteppedWatches implements WatchedNode {
     @Override
     public CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
         readings++;
-        List<Change> keys = new ArrayList<>();
+        List<KeyChangeEvent> keys = new ArrayList<>();
         state.scan(
-                Space.DATA,
+                KeyNamespace.DATA,
                 range,
                 false,
-                (key, value) -> keys.add(Change.present(key, value.revision(), value.value())));
+                (key, value) -> keys.add(KeyChangeEvent.present(key, value.revision(), value.value())));
         return CompletableFuture.completedFuture(new RangeContents(revision(), keys, keys.size() <= keysMax));
     }
 }

@@ -3,8 +3,8 @@ package io.raftkv.raft.jraft;
 import io.raftkv.command.Bytes;
 import io.raftkv.command.ClockReading;
 import io.raftkv.command.Command;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.raft.Await;
 import io.raftkv.raft.PeerAddress;
 import io.raftkv.raft.Proposer;
@@ -107,7 +107,7 @@ final class MemberProcess {
             return;
         }
         Command put = new Command.Write(
-                Space.DATA,
+                KeyNamespace.DATA,
                 List.of(),
                 List.of(new Mutation.Put(Bytes.utf8("key" + number % KEYS), Bytes.wrap(new byte[VALUE_BYTES]))));
         proposer.submit(put).whenComplete((result, failure) -> {

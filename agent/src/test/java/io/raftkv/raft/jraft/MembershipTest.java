@@ -62,7 +62,7 @@ final class MembershipTest {
             cluster.change(member -> member.engine().addNonvoter(joiner.address()));
             leader.putNow("key", "value");
             Await.until("the joiner has everything", () -> "value".equals(joiner.local("key")));
-            listenOnlyAfterTheAnswer(leader, Peers.toEngine(joiner.address()));
+            listenOnlyAfterTheAnswer(leader, PeerConverter.toEngine(joiner.address()));
 
             Await.result(leader.engine().addVoter(joiner.address()));
 

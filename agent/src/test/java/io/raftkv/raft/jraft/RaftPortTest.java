@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.remoting.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.CliRequests.RemovePeerRequest;
-import io.raftkv.tls.PortFiles;
-import io.raftkv.tls.WatchedFiles;
+import io.raftkv.tls.CertificateReloader;
+import io.raftkv.tls.PortTlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -61,7 +61,7 @@ final class RaftPortTest {
     void shouldCloseOnAFrameThatIsLargerThanAnyOfOurs() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
-            for (int length : new int[] {1 << 30, Integer.MAX_VALUE, -1, BoundedFrames.FRAME_BYTES_MAX}) {
+            for (int length : new int[] {1 << 30, Integer.MAX_VALUE, -1, BoundedFrameDecoder.FRAME_BYTES_MAX}) {
                 // Both versions of the header: the second has a version behind the first byte, and a switch.
                 assertThat(closes(
                                 leader,
@@ -138,7 +138,7 @@ final class RaftPortTest {
     @Test
     void shouldReplicateOverMutualTlsAndTurnAwayWhoHasNoCertificate() throws Exception {
         Path authority = authority("authority");
-        WatchedFiles tls = new WatchedFiles(certificate("node", authority));
+        CertificateReloader tls = new CertificateReloader(certificate("node", authority));
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember founder = cluster.addMember();
             founder.tls(tls);
@@ -161,23 +161,25 @@ final class RaftPortTest {
 
     @Test
     void shouldRefuseCertificatesThatDoNotFit() throws Exception {
-        PortFiles right = certificate("node", authority("authority"));
-        PortFiles other = certificate("other", authority("another"));
+        PortTlsFiles right = certificate("node", authority("authority"));
+        PortTlsFiles other = certificate("other", authority("another"));
 
         assertRefused(
-                PortFiles.ofMembers(right.certificate(), other.key(), right.ca().get(), Optional.empty()),
+                PortTlsFiles.ofMembers(
+                        right.certificate(), other.key(), right.ca().get(), Optional.empty()),
                 "does not belong to");
         assertRefused(
-                PortFiles.ofMembers(right.certificate(), right.key(), other.ca().get(), Optional.empty()),
+                PortTlsFiles.ofMembers(
+                        right.certificate(), right.key(), other.ca().get(), Optional.empty()),
                 "is not signed by");
         assertRefused(
-                PortFiles.ofMembers(
+                PortTlsFiles.ofMembers(
                         right.certificate(), right.certificate(), right.ca().get(), Optional.empty()),
                 "PKCS #8");
     }
 
-    private void assertRefused(PortFiles tls, String reason) {
-        assertThatThrownBy(() -> new WatchedFiles(tls))
+    private void assertRefused(PortTlsFiles tls, String reason) {
+        assertThatThrownBy(() -> new CertificateReloader(tls))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(reason);
     }
@@ -265,7 +267,7 @@ final class RaftPortTest {
         return directory.resolve(name + ".pem");
     }
 
-    private PortFiles certificate(String name, Path authority) throws Exception {
+    private PortTlsFiles certificate(String name, Path authority) throws Exception {
         String signer = authority.getFileName().toString().replace(".pem", "");
         openssl(
                 "req",
@@ -295,7 +297,7 @@ final class RaftPortTest {
                 "-CAcreateserial",
                 "-out",
                 name + ".pem");
-        return PortFiles.ofMembers(
+        return PortTlsFiles.ofMembers(
                 directory.resolve(name + ".pem"), directory.resolve(name + ".key"), authority, Optional.empty());
     }
 

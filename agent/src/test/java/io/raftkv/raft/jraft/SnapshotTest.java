@@ -63,7 +63,7 @@ final class SnapshotTest {
             long passed = leader.applied();
             leader.putNow("b", "2");
             Node engine = NodeManager.getInstance().getAllNodes().stream()
-                    .filter(node -> node.getNodeId().getPeerId().equals(Peers.toEngine(follower.address())))
+                    .filter(node -> node.getNodeId().getPeerId().equals(PeerConverter.toEngine(follower.address())))
                     .findFirst()
                     .orElseThrow();
             Await.until("the follower is further", () -> engine.getLastAppliedLogIndex() > passed);
@@ -245,7 +245,7 @@ final class SnapshotTest {
             follower.engine().shortenLog();
             Node node = EngineInternals.field(leader.engine(), "node", Node.class);
             ThreadId replicator = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
-                    .getReplicator(Peers.toEngine(follower.address()));
+                    .getReplicator(PeerConverter.toEngine(follower.address()));
             EngineInternals.set(replicator.lock(), "nextIndex", 1);
             replicator.unlock();
 

@@ -29,8 +29,8 @@ public final class SteppedLog {
                 compaction,
                 newestSnapshotIndex,
                 new ConfigurationHistory(prepared.initialMembership()),
-                new ForceTimes(),
-                new DiskOperations(Duration.ZERO),
+                new FsyncTimes(),
+                new DiskOperationTracker(Duration.ZERO),
                 appended -> {},
                 () -> {},
                 fatal);
@@ -43,12 +43,14 @@ public final class SteppedLog {
     /** As the engine reads it, to apply or to send it; {@code null} outside the log. */
     public WalEntry read(long index) {
         LogEntry entry = storage.getEntry(index);
-        return entry == null ? null : LogEntries.toWal(entry);
+        return entry == null ? null : LogEntryConverter.toWal(entry);
     }
 
     /** @return whether the entries are on this disk, as the engine would tell the leader */
     public boolean append(List<WalEntry> entries) {
-        return storage.appendEntries(entries.stream().map(LogEntries::toEngine).toList()) == entries.size();
+        return storage.appendEntries(
+                        entries.stream().map(LogEntryConverter::toEngine).toList())
+                == entries.size();
     }
 
     /** After a snapshot, as the engine does. */

@@ -71,8 +71,8 @@ class TermAndVotePowerCutTest {
         }
 
         private void live() throws IOException {
-            JraftTermStorage storage =
-                    new JraftTermStorage(new TermAndVoteFile(disk, RAFT), new DiskOperations(Duration.ZERO), cause -> {
+            JraftTermStorage storage = new JraftTermStorage(
+                    new TermAndVoteFile(disk, RAFT), new DiskOperationTracker(Duration.ZERO), cause -> {
                         throw new ProcessEnded(cause);
                     });
             storage.load();

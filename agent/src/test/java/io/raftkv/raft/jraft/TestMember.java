@@ -4,11 +4,11 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandGroup;
 import io.raftkv.command.CommandResult;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.node.StoredState;
+import io.raftkv.node.PersistentReplicatedState;
 import io.raftkv.node.bootstrap.SnapshotOrigin;
 import io.raftkv.node.bootstrap.SnapshotPublisher;
 import io.raftkv.raft.Await;
@@ -31,8 +31,8 @@ import io.raftkv.snapshot.SnapshotMember;
 import io.raftkv.snapshot.SnapshotStore;
 import io.raftkv.statemachine.KeySpaceReader;
 import io.raftkv.statemachine.StoredValue;
-import io.raftkv.tls.PlainConnections;
-import io.raftkv.tls.WatchedFiles;
+import io.raftkv.tls.CertificateReloader;
+import io.raftkv.tls.PlaintextMode;
 import io.raftkv.wal.RecoveredWal;
 import io.raftkv.wal.WalListener;
 import io.raftkv.wal.WalOptions;
@@ -63,7 +63,7 @@ final class TestMember implements EngineListener {
     private final List<SnapshotManifest> installed = new ArrayList<>();
     private final AtomicReference<Throwable> fatal = new AtomicReference<>();
 
-    private Optional<WatchedFiles> tls = Optional.empty();
+    private Optional<CertificateReloader> tls = Optional.empty();
     private Duration electionTimeout = EngineOptions.DEFAULT_ELECTION_TIMEOUT;
     private DisposableState state;
     private SnapshotStore snapshots;
@@ -84,7 +84,7 @@ final class TestMember implements EngineListener {
         electionTimeout = timeout;
     }
 
-    void tls(WatchedFiles files) {
+    void tls(CertificateReloader files) {
         tls = Optional.of(files);
     }
 
@@ -166,7 +166,7 @@ final class TestMember implements EngineListener {
         }
         leadingTerm = -1;
         wal = wal(epoch);
-        StoredState replicated = new StoredState(
+        PersistentReplicatedState replicated = new PersistentReplicatedState(
                 disk,
                 state,
                 snapshots,
@@ -191,7 +191,7 @@ final class TestMember implements EngineListener {
                         peer -> 0,
                         this),
                 tls,
-                PlainConnections.REFUSED);
+                PlaintextMode.REFUSED);
     }
 
     private SnapshotManifest founded(SnapshotManifest from, long epoch) {
@@ -214,7 +214,7 @@ final class TestMember implements EngineListener {
 
     static List<SnapshotMember> members(KeySpaceReader state) {
         List<SnapshotMember> members = new ArrayList<>();
-        StoredState.membership(state).ifPresent(membership -> {
+        PersistentReplicatedState.membership(state).ifPresent(membership -> {
             membership.voters().forEach(voter -> members.add(member(voter, "Voter")));
             membership.nonvoters().forEach(nonvoter -> members.add(member(nonvoter, "Nonvoter")));
         });
@@ -246,8 +246,8 @@ final class TestMember implements EngineListener {
     }
 
     CompletableFuture<ProposalResult> put(String key, String value) {
-        Command write =
-                new Command.Write(Space.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
+        Command write = new Command.Write(
+                KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(Bytes.utf8(key), Bytes.utf8(value))));
         return engine.propose(new CommandGroup(System.currentTimeMillis(), List.of(write)));
     }
 
@@ -258,7 +258,7 @@ final class TestMember implements EngineListener {
 
     /** What this member's state holds now, or {@code null}. */
     String local(String key) {
-        StoredValue value = state.get(Space.DATA, Bytes.utf8(key));
+        StoredValue value = state.get(KeyNamespace.DATA, Bytes.utf8(key));
         return value == null ? null : value.value().toUtf8();
     }
 

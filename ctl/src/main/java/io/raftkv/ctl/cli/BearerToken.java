@@ -2,7 +2,7 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenSecret;
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +63,6 @@ public final class BearerToken {
     }
 
     private static String bare(String text) {
-        return Values.bare(text).strip();
+        return ValueParsers.bare(text).strip();
     }
 }

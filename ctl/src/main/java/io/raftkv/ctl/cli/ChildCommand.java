@@ -31,7 +31,7 @@ public final class ChildCommand {
     private final List<String> words;
     private final Map<String, String> variables;
     private final CallerState caller = CallerState.ofThisProcess();
-    private final Optional<EnvProgram> env = EnvProgram.find();
+    private final Optional<EnvWrapper> env = EnvWrapper.find();
 
     public ChildCommand(List<String> words, Invocation invocation) {
         this.words = List.copyOf(words);

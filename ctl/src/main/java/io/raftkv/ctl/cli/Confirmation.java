@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ public final class Confirmation {
     }
 
     /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
-    public boolean permitsRolling(Plan plan, RollingChange rolling) throws IOException {
+    public boolean permitsRolling(Plan plan, RollingUpdate rolling) throws IOException {
         return rolling.outageAccepted() ? permits(plan, rolling.cluster()) : permits(plan);
     }
 

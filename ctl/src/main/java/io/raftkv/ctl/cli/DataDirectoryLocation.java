@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 
 /** Where it lies, and the program that reads it there. */
-public record DataDirectoryLocation(OfflineAgent agent, String directory) {}
+public record DataDirectoryLocation(OfflineAgentRunner agent, String directory) {}

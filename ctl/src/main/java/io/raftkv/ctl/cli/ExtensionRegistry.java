@@ -1,7 +1,7 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.journal.OperationKind;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param commands the commands that other features may run, by name
  */
 public record ExtensionRegistry(
-        Function<NodeEntry, Optional<Service>> services,
+        Function<NodeEntry, Optional<HostService>> services,
         Function<Invocation, List<OperationKind>> kinds,
         Map<String, Supplier<LeafCommand>> commands) {
     /** A registry without any features. */

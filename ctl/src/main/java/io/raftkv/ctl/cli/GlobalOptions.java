@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.client.TokenSource;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.ContextStore;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.OutputFormat;
@@ -310,7 +310,7 @@ public final class GlobalOptions {
     /** The file named by flag or environment, which wins over that of the context. */
     public Optional<Path> tokenFile(Map<String, String> environment) {
         String file = environment.getOrDefault("RAFTKVCTL_TOKEN_FILE", "");
-        return givenTokenFile().or(() -> file.isBlank() ? Optional.empty() : Optional.of(HomePath.of(file)));
+        return givenTokenFile().or(() -> file.isBlank() ? Optional.empty() : Optional.of(TildeExpander.of(file)));
     }
 
     public static String readToken(Path file) {

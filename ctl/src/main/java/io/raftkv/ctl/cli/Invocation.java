@@ -4,8 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.ClusterSurvey;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.NodeAddresses;
 import io.raftkv.ctl.base.cluster.NodeStatus;
@@ -16,18 +16,18 @@ import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Hosts;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.service.audit.CommandAudit;
 import io.raftkv.ctl.service.audit.CommandAuditScope;
 import io.raftkv.ctl.service.audit.UserAuditLog;
 import io.raftkv.ctl.service.credentials.ClusterCertificates;
-import io.raftkv.ctl.service.credentials.ContextTls;
+import io.raftkv.ctl.service.credentials.ContextTlsUpdater;
 import io.raftkv.ctl.service.credentials.Login;
 import io.raftkv.ctl.service.credentials.SelectedContext;
-import io.raftkv.ctl.service.history.Recall;
+import io.raftkv.ctl.service.history.HistoryClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,7 +95,7 @@ public final class Invocation implements Closeable {
     }
 
     /** The result. */
-    public void print(Report report) {
+    public void print(CommandReport report) {
         output.print(report);
     }
 
@@ -198,7 +198,7 @@ public final class Invocation implements Closeable {
 
     CommandAudit audit(List<String> words) {
         return new CommandAudit(
-                UserAuditLog.of(environment), Operator.of(environment), CtlVersion.text(), words, output::warn);
+                UserAuditLog.of(environment), OperatorIdentity.of(environment), CtlVersion.text(), words, output::warn);
     }
 
     /** What is known of this command so far, for the audit trail; makes no requests. */
@@ -218,7 +218,7 @@ public final class Invocation implements Closeable {
     /** Uses the lease that is held, if any. Callers that outlive one step must ask for it again. */
     public AgentClient client() {
         if (client == null) {
-            Operator self = Operator.of(environment);
+            OperatorIdentity self = OperatorIdentity.of(environment);
             Context spokenTo = anyCluster ? context().ofAnyCluster() : context();
             client = AgentClient.of(spokenTo, options.tokenSource(context(), environment), timeout())
                     .marked(AgentClient.OPERATOR, self.user() + "@" + self.host());
@@ -280,8 +280,8 @@ public final class Invocation implements Closeable {
      *
      * @param useHosts whether to read the files of nodes that are down
      */
-    public Recall history(ClusterStatus status, boolean useHosts) {
-        return new Recall(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
+    public HistoryClient history(ClusterStatus status, boolean useHosts) {
+        return new HistoryClient(status, this::agentOf, context(), useHosts ? Optional.of(hosts()) : Optional.empty());
     }
 
     public SelectedContext selectedContext() {
@@ -292,8 +292,8 @@ public final class Invocation implements Closeable {
         return new Login(selectedContext(), hosts(), output, this::timeout, environment);
     }
 
-    public ContextTls contextTls() {
-        return new ContextTls(selectedContext(), hosts(), output, this::timeout);
+    public ContextTlsUpdater contextTls() {
+        return new ContextTlsUpdater(selectedContext(), hosts(), output, this::timeout);
     }
 
     public ClusterCertificates certificates() {
@@ -305,8 +305,8 @@ public final class Invocation implements Closeable {
         return new ClusterCertificates(this::contextStore, hosts(), output, contextName);
     }
 
-    public ClusterSurvey survey() {
-        return new ClusterSurvey(client(), context(), timeout(), addresses);
+    public ClusterProbe survey() {
+        return new ClusterProbe(client(), context(), timeout(), addresses);
     }
 
     /** The way to the machines and services of the nodes. */

@@ -4,10 +4,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupKeyException;
 import io.raftkv.backup.BackupVerifier;
-import io.raftkv.ctl.base.context.HomePath;
 import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class KeyFileOption {
     public Optional<Path> file(Invocation invocation, Optional<Path> configured) {
         String variable = invocation.environment().getOrDefault(VARIABLE, "");
         return Optional.ofNullable(keyFile)
-                .or(() -> variable.isBlank() ? configured : Optional.of(HomePath.of(variable)))
+                .or(() -> variable.isBlank() ? configured : Optional.of(TildeExpander.of(variable)))
                 .map(file -> file.toAbsolutePath().normalize());
     }
 
@@ -61,7 +61,7 @@ public final class KeyFileOption {
      *
      * @throws CtlException if a key is named for a backup that was catalogued as one without
      */
-    public void requireNeeded(NamedRepository location, CatalogueEntry entry) {
+    public void requireNeeded(NamedRepository location, CatalogEntry entry) {
         if (entry.keyId() == null && (keyFile != null || location.isEncrypted())) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,

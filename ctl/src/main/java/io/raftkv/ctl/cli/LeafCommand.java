@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +21,7 @@ public abstract class LeafCommand implements Callable<Integer> {
             try {
                 return exitStatus(invocation);
             } finally {
-                HomePath.warn(invocation::warn);
+                TildeExpander.warn(invocation::warn);
             }
         }
     }

@@ -12,15 +12,15 @@ import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.cluster.Patience;
+import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,17 +48,17 @@ final class LiveCluster implements Cluster {
     }
 
     @Override
-    public Patience patience() {
-        return Patience.of(invocation.givenTimeout());
+    public Timeouts patience() {
+        return Timeouts.of(invocation.givenTimeout());
     }
 
     @Override
-    public Node node(String id) {
+    public ManagedNode node(String id) {
         return new LiveNode(id, invocation.context().node(id));
     }
 
     @Override
-    public Node node(NodeEntry entry) {
+    public ManagedNode node(NodeEntry entry) {
         return new LiveNode(entry.id(), Optional.of(entry));
     }
 
@@ -105,7 +105,7 @@ final class LiveCluster implements Cluster {
     }
 
     /** @param entry empty for one that only the others know */
-    private final class LiveNode implements Node {
+    private final class LiveNode implements ManagedNode {
         private final String id;
         private final Optional<NodeEntry> entry;
 
@@ -133,7 +133,7 @@ final class LiveCluster implements Cluster {
         }
 
         @Override
-        public Service service() {
+        public HostService service() {
             return invocation.hosts().service(entry());
         }
 
@@ -190,7 +190,7 @@ final class LiveCluster implements Cluster {
             AgentClient agent = agent();
             Deadline deadline = Deadline.in(timeout);
             CompletableFuture<DrainResponse> answer = CompletableFuture.supplyAsync(
-                    () -> agent.withTimeout(timeout).drain(), task -> Daemon.start("drain", task));
+                    () -> agent.withTimeout(timeout).drain(), task -> DaemonThreads.start("drain", task));
             while (!answer.isDone() && !deadline.isOver()) {
                 try {
                     progress.accept(agent.withTimeout(ANSWER_MAX).drained());

@@ -4,8 +4,8 @@ import io.raftkv.ctl.base.journal.OperationListener;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.util.Daemon;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.util.DaemonThreads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +19,8 @@ public final class OperationProgress implements OperationListener, AutoCloseable
 
     private final Output output;
     private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(Daemon.named("operation-progress"));
-    private Progress current;
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("operation-progress"));
+    private ProgressBar current;
     private boolean counted;
 
     public OperationProgress(Output output) {
@@ -43,14 +43,14 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     @Override
     public synchronized ProgressListener started(int step, String name) {
         waitFor(name);
-        return new Voice(name);
+        return new StepListener(name);
     }
 
-    private final class Voice implements ProgressListener {
+    private final class StepListener implements ProgressListener {
         private final String name;
         private long last;
 
-        Voice(String name) {
+        StepListener(String name) {
             this.name = name;
         }
 

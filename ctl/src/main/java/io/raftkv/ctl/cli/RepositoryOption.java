@@ -1,19 +1,19 @@
 package io.raftkv.ctl.cli;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.config.Values;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
-import io.raftkv.ctl.service.repository.FileOwner;
-import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.s3.S3Address;
-import io.raftkv.ctl.service.repository.s3.S3Loader;
-import io.raftkv.ctl.service.repository.sftp.SftpPlace;
+import io.raftkv.ctl.service.repository.s3.S3ClassLoader;
+import io.raftkv.ctl.service.repository.sftp.SftpLocation;
 import io.raftkv.ctl.service.repository.sftp.SftpStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ public final class RepositoryOption {
     }
 
     public static NamedRepository named(String typed, List<NamedRepository> known) {
-        String given = HomePath.text(Values.bare(typed));
+        String given = TildeExpander.text(ValueParsers.bare(typed));
         Optional<NamedRepository> byName =
                 known.stream().filter(each -> each.name().equals(given)).findFirst();
         if (byName.isPresent()) {
@@ -102,7 +102,7 @@ public final class RepositoryOption {
 
     /** What an operator typed; a path may be relative to the working directory. */
     public static RepositoryAddress address(String typed) {
-        String given = HomePath.text(Values.bare(typed));
+        String given = TildeExpander.text(ValueParsers.bare(typed));
         if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
             throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
         }
@@ -112,7 +112,7 @@ public final class RepositoryOption {
             throw new CtlException(
                     ExitCode.USAGE,
                     "'" + given + "' is an scp-style path; a remote repository requires a URL",
-                    SftpPlace.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
+                    SftpLocation.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
         if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
             throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
@@ -145,9 +145,9 @@ public final class RepositoryOption {
     }
 
     /** For the files that this machine keeps for a repository. */
-    public static FileOwner owner(Invocation invocation, NamedRepository location) {
+    public static RepositoryIdentity owner(Invocation invocation, NamedRepository location) {
         boolean named = invocation.contextStore().repositories().contains(location);
-        return new FileOwner(location.name(), location.address(), named);
+        return new RepositoryIdentity(location.name(), location.address(), named);
     }
 
     public Repository open(Invocation invocation) throws IOException {
@@ -176,21 +176,21 @@ public final class RepositoryOption {
     public static RepositoryStorage storage(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
             case "" -> DirectoryStorage.of(address.directory().orElseThrow(), invocation::warn);
-            case SftpPlace.SCHEME -> {
-                SftpPlace place = SftpPlace.of(address, invocation.environment());
+            case SftpLocation.SCHEME -> {
+                SftpLocation place = SftpLocation.of(address, invocation.environment());
                 yield new SftpStorage(
                         place,
                         shown(invocation, address),
                         invocation.hosts().fileServer(place.login()),
-                        LocalCopies.of(invocation.environment(), invocation.output()),
+                        LocalArchiveCache.of(invocation.environment(), invocation.output()),
                         invocation.output());
             }
             case "s3" ->
-                S3Loader.open(
+                S3ClassLoader.open(
                         address,
                         invocation.environment(),
                         shown(invocation, address),
-                        LocalCopies.of(invocation.environment(), invocation.output()));
+                        LocalArchiveCache.of(invocation.environment(), invocation.output()));
             default ->
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -206,7 +206,7 @@ public final class RepositoryOption {
      */
     public static RepositoryAddress lasting(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
-            case SftpPlace.SCHEME -> SftpPlace.lasting(address, invocation.environment());
+            case SftpLocation.SCHEME -> SftpLocation.lasting(address, invocation.environment());
             case "s3" -> S3Address.lasting(address, invocation.environment());
             default -> address.absolute();
         };

@@ -16,6 +16,6 @@ public record RequiredBackup(NamedRepository location, String why) {
     }
 
     public void make(Invocation invocation) throws IOException {
-        FreshBackup.make(invocation, location);
+        RecentBackupOptions.make(invocation, location);
     }
 }

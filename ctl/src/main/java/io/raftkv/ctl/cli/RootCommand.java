@@ -1,6 +1,6 @@
 package io.raftkv.ctl.cli;
 
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.Verbosity;
@@ -59,7 +59,7 @@ public final class RootCommand implements Runnable {
     private static Map<String, String> withoutMarks(Map<String, String> environment) {
         Map<String, String> bare = new HashMap<>(environment);
         bare.replaceAll((name, text) ->
-                name.startsWith("RAFTKVCTL_") || name.equals("RAFTKV_AGENT") ? Values.bare(text) : text);
+                name.startsWith("RAFTKVCTL_") || name.equals("RAFTKV_AGENT") ? ValueParsers.bare(text) : text);
         return bare;
     }
 

@@ -2,12 +2,12 @@ package io.raftkv.ctl.cli;
 
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.ProgressBar;
 
 /** The progress of a procedure with several long steps, one after the other. */
 public final class StepProgress implements AutoCloseable {
     private final Output output;
-    private Progress current;
+    private ProgressBar current;
 
     public StepProgress(Output output) {
         this.output = output;

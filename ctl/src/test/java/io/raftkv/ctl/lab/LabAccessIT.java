@@ -21,7 +21,7 @@ final class LabAccessIT {
     @Test
     void shouldCloseRotateEverythingAndOpenWhileAClientWrites() throws Exception {
         try (Lab lab = Lab.upBare(4)) {
-            Operator operator = new Operator(lab, directory, lab.sshConfiguration());
+            LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
             operator.succeed(
                     "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agent, "--yes");
@@ -74,7 +74,7 @@ final class LabAccessIT {
     }
 
     /** With the operator's context, so it has whatever that has at the time. */
-    private static List<String> write(Operator operator, AtomicBoolean over) throws Exception {
+    private static List<String> write(LabOperator operator, AtomicBoolean over) throws Exception {
         List<String> keys = new ArrayList<>();
         while (!over.get()) {
             keys.add("written/" + (keys.size() + 1));
@@ -83,7 +83,7 @@ final class LabAccessIT {
         return keys;
     }
 
-    private void shouldGiveAndTakeBackOnePrefix(Operator operator) throws Exception {
+    private void shouldGiveAndTakeBackOnePrefix(LabOperator operator) throws Exception {
         Path file = directory.resolve("reader.token");
         String reader = "--token-file=" + file;
         operator.succeed("token", "create", "reader", "--read", "written/", "--out", file.toString());
@@ -93,7 +93,7 @@ final class LabAccessIT {
         operator.end(ExitCode.ACCESS_DENIED, "kv", "get", "written/1", reader);
     }
 
-    private static void shouldRenewWithoutARestart(Operator operator) throws Exception {
+    private static void shouldRenewWithoutARestart(LabOperator operator) throws Exception {
         String process = "systemctl show --property=MainPID raftkv";
         String before = operator.lab().require("exec", "node2", process);
         String old = operator.succeed("tls", "show", "-o", "json");
@@ -102,7 +102,7 @@ final class LabAccessIT {
         assertThat(operator.lab().require("exec", "node2", process)).isEqualTo(before);
     }
 
-    private static void shouldGiveANewMachineWhatItNeeds(Operator operator) throws Exception {
+    private static void shouldGiveANewMachineWhatItNeeds(LabOperator operator) throws Exception {
         operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");
         operator.succeed("op", "abort", operator.unfinished(), "--yes");
         assertThat(operator.lab().require("exec", "node4", "ls " + TLS)).doesNotContain("node.pem");

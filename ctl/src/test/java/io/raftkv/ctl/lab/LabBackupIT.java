@@ -21,7 +21,7 @@ final class LabBackupIT {
     @TempDir
     private Path directory;
 
-    private Operator operator;
+    private LabOperator operator;
 
     @BeforeAll
     static void upLab() throws Exception {
@@ -36,7 +36,7 @@ final class LabBackupIT {
 
     @BeforeEach
     void write() throws Exception {
-        operator = Operator.of(lab, directory);
+        operator = LabOperator.of(lab, directory);
         operator.succeed("kv", "put", "kept", "1");
     }
 

@@ -24,7 +24,7 @@ final class LabCommandsIT {
     @TempDir
     private Path directory;
 
-    private Operator operator;
+    private LabOperator operator;
 
     @BeforeAll
     static void upLab() throws Exception {
@@ -38,7 +38,7 @@ final class LabCommandsIT {
 
     @BeforeEach
     void nameTheCluster() throws Exception {
-        operator = Operator.of(lab, directory);
+        operator = LabOperator.of(lab, directory);
     }
 
     @Test
@@ -161,7 +161,7 @@ final class LabCommandsIT {
         } finally {
             lab.require("boot", "node3");
         }
-        Operator guest = operator.through(lab.sshConfiguration(directory, "guest", "", ""));
+        LabOperator guest = operator.through(lab.sshConfiguration(directory, "guest", "", ""));
         ends(ExitCode.SUDO_REFUSED, guest, "node", "stop", "node1", "--yes");
         Path stranger = directory.resolve("stranger");
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", stranger.toString())
@@ -186,7 +186,7 @@ final class LabCommandsIT {
     }
 
     /** With one clear line, in bounded time. */
-    private static void ends(ExitCode code, Operator operator, String... arguments) throws Exception {
+    private static void ends(ExitCode code, LabOperator operator, String... arguments) throws Exception {
         long start = System.nanoTime();
         assertThat(operator.end(code, arguments)).contains(arguments[2] + ": ");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BOUND);

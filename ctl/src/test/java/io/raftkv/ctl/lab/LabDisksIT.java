@@ -72,7 +72,7 @@ final class LabDisksIT {
     @Test
     void shouldLoseNothingWhenTheFilesOfAFollowerAndThenOfTheLeaderAreDeleted() throws Exception {
         try (Lab lab = Lab.up()) {
-            Operator operator = Operator.of(lab, directory);
+            LabOperator operator = LabOperator.of(lab, directory);
             List<String> written;
             try (Writer writer = new Writer(lab)) {
                 writer.awaitMore();
@@ -88,7 +88,7 @@ final class LabDisksIT {
         }
     }
 
-    private static void deleteAndReplace(Operator operator, String node) throws Exception {
+    private static void deleteAndReplace(LabOperator operator, String node) throws Exception {
         Lab lab = operator.lab();
         String process = lab.require("exec", node, PROCESS);
 
@@ -105,7 +105,7 @@ final class LabDisksIT {
     void shouldStillExportEveryKeyOfALoneNodeWhoseFilesWereDeleted() throws Exception {
         try (Lab lab = Lab.upBare(1)) {
             lab.require("install");
-            Operator operator = new Operator(lab, directory, lab.sshConfiguration());
+            LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             operator.succeed("context", "add", "lab", "--node", "id=node1,http=http://node1:8080,ssh=node1,sudo=true");
             operator.awaitHealthy();
             lab.require("exec", "node1", "curl -sf -X PUT -d 1 'localhost:8080/keys/k[1-200]'");
@@ -123,7 +123,7 @@ final class LabDisksIT {
     @Test
     void shouldGoOnWritingWithoutHelpWhenTheLeadersDiskIsFull() throws Exception {
         try (Lab lab = Lab.upWithDisks()) {
-            Operator.of(lab, directory);
+            LabOperator.of(lab, directory);
             String full = leader(lab);
             try (Writer writer = new Writer(lab)) {
                 writer.awaitMore();
@@ -144,7 +144,7 @@ final class LabDisksIT {
     @Test
     void shouldNameTheDropInForDataThatLiesElsewhere() throws Exception {
         try (Lab lab = Lab.up()) {
-            Operator operator = Operator.of(lab, directory);
+            LabOperator operator = LabOperator.of(lab, directory);
             String move = "systemctl stop raftkv && mv /var/lib/raftkv /srv/raftkv && ";
             String addToStorage = "sed -i 's,^storage:,&\\n  data_dir: /srv/raftkv,' /etc/raftkv/config.yaml";
 
@@ -172,7 +172,7 @@ final class LabDisksIT {
         }
     }
 
-    private static void dropIn(Operator operator, String node, String lines) throws Exception {
+    private static void dropIn(LabOperator operator, String node, String lines) throws Exception {
         String unit = "/etc/systemd/system/raftkv.service.d";
         operator.lab()
                 .require(

@@ -9,9 +9,9 @@ import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostFile;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.Hosts;
 import io.raftkv.ctl.base.host.LogQuery;
-import io.raftkv.ctl.base.host.Service;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.SystemdService;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +75,7 @@ final class LabIT {
         return hosts.host(node(id, true));
     }
 
-    private Service service(String id) {
+    private HostService service(String id) {
         return hosts.service(node(id, true));
     }
 
@@ -92,7 +92,7 @@ final class LabIT {
 
     @Test
     void shouldStopAndStartAServiceAndReadItsJournal() {
-        Service service = service("node3");
+        HostService service = service("node3");
         assertThat(service.status().state()).isEqualTo(ServiceState.RUNNING);
 
         service.stop(PATIENCE);
@@ -207,7 +207,7 @@ final class LabIT {
 
     @Test
     void shouldStopAndStartANodeByTheCommandLine() throws Exception {
-        Operator operator = Operator.of(lab, directory);
+        LabOperator operator = LabOperator.of(lab, directory);
         String leader = operator.succeed("leader", "show", "-o", "name").strip();
 
         assertThat(operator.succeed("node", "stop", leader, "--yes")).contains("service stopped  agent down");

@@ -27,12 +27,12 @@ final class LabMembershipIT {
     private static Path directory;
 
     private static Lab lab;
-    private static Operator operator;
+    private static LabOperator operator;
 
     @BeforeAll
     static void upLab() throws Exception {
         lab = Lab.upBare(4);
-        operator = new Operator(lab, directory, lab.sshConfiguration());
+        operator = new LabOperator(lab, directory, lab.sshConfiguration());
     }
 
     @AfterAll
@@ -67,7 +67,7 @@ final class LabMembershipIT {
     @Test
     @Order(2)
     void shouldGoOnWithAJoinThatWasKilledAndShowNoSecret() throws Exception {
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             on(node, "echo RAFTKV_JWT_SECRET=" + SECRET + " >>/etc/raftkv/raftkv.env");
         }
         operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");

@@ -168,7 +168,7 @@ final class LabPackagesIT {
     void shouldRestartOneAfterAnotherWhenAllAreUpdatedInTheSameMinute() throws Exception {
         List<String> boots = new ArrayList<>();
         List<Callable<String>> updates = new ArrayList<>();
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             awaitWord(node);
             boots.add(on(node, BOOT));
             updates.add(() -> on(node, INSTALL + agentPackage + " --reinstall"));
@@ -185,7 +185,7 @@ final class LabPackagesIT {
         }
 
         List<String> events = new ArrayList<>();
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             assertThat(on(node, BOOT)).as("%s was restarted", node).isNotIn(boots);
             on(
                             node,

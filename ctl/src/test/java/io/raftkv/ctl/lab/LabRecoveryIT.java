@@ -37,14 +37,14 @@ final class LabRecoveryIT {
 
     @Test
     void shouldGoOnFromTheLastHostFenceTheOthersAndTakeThemBackAsNew() throws Exception {
-        Operator operator = Operator.of(lab, directory);
+        LabOperator operator = LabOperator.of(lab, directory);
         lab.require(
                 "exec",
                 "lan",
                 "for i in $(seq " + WRITES
                         + "); do curl -sSf -o /dev/null -X PUT http://node1:8080/keys/acknowledged-$i"
                         + " -d $i || exit 1; done");
-        operator.succeed("wait", "--for=caught-up", "--max-lag", "0", "--timeout", Operator.PATIENCE);
+        operator.succeed("wait", "--for=caught-up", "--max-lag", "0", "--timeout", LabOperator.PATIENCE);
         lab.require("crash", "node1");
         lab.require("crash", "node2");
         Await.that(
@@ -70,7 +70,7 @@ final class LabRecoveryIT {
         }
         operator.nameTheCluster();
         operator.awaitHealthy();
-        assertThat(operator.succeed("cluster", "nodes")).contains(Operator.NODES);
+        assertThat(operator.succeed("cluster", "nodes")).contains(LabOperator.NODES);
         assertThat(operator.keys()).hasSize(WRITES + 1);
     }
 

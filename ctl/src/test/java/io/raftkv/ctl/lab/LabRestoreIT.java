@@ -19,7 +19,7 @@ final class LabRestoreIT {
     @TempDir
     private Path directory;
 
-    private Operator operator;
+    private LabOperator operator;
     private Path archive;
 
     @BeforeAll
@@ -34,7 +34,7 @@ final class LabRestoreIT {
 
     @BeforeEach
     void backUp() throws Exception {
-        operator = Operator.of(lab, directory);
+        operator = LabOperator.of(lab, directory);
         for (String key : operator.keys()) {
             operator.succeed("kv", "delete", key);
         }
@@ -50,7 +50,7 @@ final class LabRestoreIT {
 
         operator.awaitHealthy();
         assertThat(operator.keys()).containsExactly("kept");
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             assertThat(besideTheData(node)).contains("raftkv.backup.").doesNotContain("restoring");
             assertThat(lab.require("exec", node, "stat -c %U:%a /var/lib/raftkv")
                             .strip())
@@ -61,7 +61,7 @@ final class LabRestoreIT {
     /** Machines with nothing but the package and its configuration. */
     @Test
     void shouldRestoreAfterAllDataIsLost() throws Exception {
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             lab.require(
                     "exec", node, "systemctl kill --signal=KILL raftkv; systemctl stop raftkv; rm -r /var/lib/raftkv");
         }
@@ -112,7 +112,7 @@ final class LabRestoreIT {
     /** The quickest way back to serving clients: one node now, the others as soon as there is time. */
     @Test
     void shouldRestoreOneNodeOfAClusterThatStandsStill() throws Exception {
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             lab.require("exec", node, "systemctl stop raftkv");
         }
 
@@ -136,8 +136,8 @@ final class LabRestoreIT {
     }
 
     private String[] restore(String... more) {
-        List<String> command =
-                new ArrayList<>(List.of("restore", "run", archive.toString(), "--yes", "--timeout", Operator.PATIENCE));
+        List<String> command = new ArrayList<>(
+                List.of("restore", "run", archive.toString(), "--yes", "--timeout", LabOperator.PATIENCE));
         command.addAll(List.of(more));
         return command.toArray(String[]::new);
     }

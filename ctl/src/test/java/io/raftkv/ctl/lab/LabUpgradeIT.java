@@ -22,7 +22,7 @@ final class LabUpgradeIT {
     @TempDir
     private Path directory;
 
-    private Operator operator;
+    private LabOperator operator;
 
     @BeforeAll
     static void upLab() throws Exception {
@@ -36,7 +36,7 @@ final class LabUpgradeIT {
 
     @BeforeEach
     void nameTheCluster() throws Exception {
-        operator = Operator.of(lab, directory);
+        operator = LabOperator.of(lab, directory);
         operator.succeed("kv", "put", "kept", "1");
     }
 
@@ -148,7 +148,7 @@ final class LabUpgradeIT {
 
     private static String onEach(String line) throws Exception {
         StringBuilder said = new StringBuilder();
-        for (String node : Operator.NODES) {
+        for (String node : LabOperator.NODES) {
             said.append(lab.require("exec", node, line).strip()).append(' ');
         }
         return said.toString().strip();

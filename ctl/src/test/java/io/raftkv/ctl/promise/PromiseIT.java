@@ -1,6 +1,6 @@
 package io.raftkv.ctl.promise;
 
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class PromiseIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist").toAbsolutePath().normalize();

@@ -2,7 +2,7 @@ package io.raftkv.ctl.testing;
 
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
 import java.io.Closeable;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class FakeCluster implements Closeable {
         return data.size();
     }
 
-    public KeyLife life(String key) {
+    public KeyTtl life(String key) {
         return data.get(Bytes.utf8(key)).life();
     }
 
@@ -118,11 +118,11 @@ public final class FakeCluster implements Closeable {
     }
 
     public long put(Bytes key, byte[] value) {
-        return put(key, value, KeyLife.PERMANENT);
+        return put(key, value, KeyTtl.PERMANENT);
     }
 
     /** Time stands still here. */
-    public synchronized long put(Bytes key, byte[] value, KeyLife life) {
+    public synchronized long put(Bytes key, byte[] value, KeyTtl life) {
         revision++;
         data.put(key, new StoredEntry(value, revision, life));
         return revision;

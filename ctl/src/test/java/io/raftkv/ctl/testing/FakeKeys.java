@@ -14,8 +14,8 @@ import io.raftkv.api.kv.BatchResponse;
 import io.raftkv.api.kv.KeysResponse;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.command.Bytes;
-import io.raftkv.config.Values;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.config.ValueParsers;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.testing.FakeAgent.FakeFailure;
@@ -64,9 +64,9 @@ final class FakeKeys {
                     throw new FakeFailure(ErrorCode.KEY_NOT_FOUND, "no such key", null);
                 }
                 exchange.getResponseHeaders().set("ETag", "\"" + entry.revision() + "\"");
-                if (entry.life() instanceof KeyLife.Timed timed) {
+                if (entry.life() instanceof KeyTtl.Timed timed) {
                     exchange.getResponseHeaders().set(SessionApi.EXPIRES_IN, "" + (timed.leftMillis() + 999) / 1000);
-                } else if (entry.life() instanceof KeyLife.OfSession session) {
+                } else if (entry.life() instanceof KeyTtl.OfSession session) {
                     exchange.getResponseHeaders().set(SessionApi.SESSION, session.id());
                 }
                 exchange.sendResponseHeaders(200, entry.value().length == 0 ? -1 : entry.value().length);
@@ -74,7 +74,7 @@ final class FakeKeys {
             }
             case "PUT" -> {
                 String query = exchange.getRequestURI().getQuery();
-                KeyLife life = life(query == null ? null : query.substring("ttl=".length()), "query parameter");
+                KeyTtl life = life(query == null ? null : query.substring("ttl=".length()), "query parameter");
                 checkConditions(exchange, entry);
                 exchange.getResponseHeaders().set("ETag", "\"" + cluster.put(key, body, life) + "\"");
                 exchange.sendResponseHeaders(201, -1);
@@ -88,15 +88,15 @@ final class FakeKeys {
         }
     }
 
-    private KeyLife life(String ttl, String place) {
+    private KeyTtl life(String ttl, String place) {
         if (ttl == null) {
-            return KeyLife.PERMANENT;
+            return KeyTtl.PERMANENT;
         }
         if (!cluster.knowsTtl) {
             throw new FakeFailure(ErrorCode.BAD_REQUEST, "unknown " + place + " 'ttl': this route accepts none", null);
         }
         cluster.commandFormat = 2;
-        return new KeyLife.Timed(Values.duration(ttl).toMillis());
+        return new KeyTtl.Timed(ValueParsers.duration(ttl).toMillis());
     }
 
     private static void checkConditions(HttpExchange exchange, StoredEntry entry) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** A second build of the current agent that reports another version. It lets tests upgrade without the git history. */
 public final class RelabeledAgent {
     private static final Path OWN_JAR =
-            MortalProgram.AGENT.resolve("lib/raftkv-agent-" + ProjectVersion.CURRENT + ".jar");
+            KillableCtl.AGENT.resolve("lib/raftkv-agent-" + ProjectVersion.CURRENT + ".jar");
 
     private RelabeledAgent() {}
 
@@ -18,8 +18,8 @@ public final class RelabeledAgent {
     public static Path create(Path directory, String version) throws IOException {
         Path lib = Files.createDirectories(directory.resolve("lib"));
         Path bin = Files.createDirectories(directory.resolve("bin"));
-        Files.copy(MortalProgram.AGENT.resolve("bin/raftkv-agent"), bin.resolve("raftkv-agent"));
-        Files.createSymbolicLink(directory.resolve("native"), MortalProgram.AGENT.resolve("native"));
+        Files.copy(KillableCtl.AGENT.resolve("bin/raftkv-agent"), bin.resolve("raftkv-agent"));
+        Files.createSymbolicLink(directory.resolve("native"), KillableCtl.AGENT.resolve("native"));
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(OWN_JAR.getParent(), "*.{jar,sh}")) {
             for (Path jar : jars) {
                 if (!jar.equals(OWN_JAR)) {

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.cluster.Cluster;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
-import io.raftkv.ctl.base.cluster.Patience;
+import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class SimulatedCluster implements Cluster {
     final Random random;
     private boolean isCalm;
     private boolean outageAccepted;
-    private Patience patience = new Patience(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
+    private Timeouts patience = new Timeouts(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
     private String leader = "node1";
     private int callsLed;
     private int callsLeft = Integer.MAX_VALUE;
@@ -169,11 +169,11 @@ public final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public Patience patience() {
+    public Timeouts patience() {
         return patience;
     }
 
-    public SimulatedCluster withPatience(Patience other) {
+    public SimulatedCluster withPatience(Timeouts other) {
         patience = other;
         return this;
     }

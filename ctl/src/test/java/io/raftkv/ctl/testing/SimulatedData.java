@@ -1,8 +1,8 @@
 package io.raftkv.ctl.testing;
 
+import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.DataMove;
 import io.raftkv.datadir.DataMover;
-import io.raftkv.datadir.DataPlace;
 import io.raftkv.datadir.FileView;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -102,7 +102,7 @@ public final class SimulatedData implements FileView, DataMover {
     }
 
     @Override
-    public Optional<Path> move(DataMove move, DataPlace place) {
+    public Optional<Path> move(DataMove move, DataLocation place) {
         cluster.call(() -> {
             node.requireDown("its data is moved");
             switch (move) {

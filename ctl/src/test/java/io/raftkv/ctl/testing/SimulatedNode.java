@@ -3,19 +3,19 @@ package io.raftkv.ctl.testing;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.JoinRequest;
 import io.raftkv.api.node.DrainResponse;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.host.AgentBinaryReport;
+import io.raftkv.ctl.base.host.AgentInstallation;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.NodeFiles;
-import io.raftkv.ctl.base.host.Service;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
-import io.raftkv.ctl.base.host.Software;
 import io.raftkv.ctl.base.output.CtlException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A node of a {@link SimulatedCluster}: its machine, its service, its program and its agent. */
-public final class SimulatedNode implements Node, Service, Software {
+public final class SimulatedNode implements ManagedNode, HostService, AgentInstallation {
     private static final int STOP_CALLS = 3;
 
     private final String id;
@@ -213,12 +213,12 @@ public final class SimulatedNode implements Node, Service, Software {
     }
 
     @Override
-    public Service service() {
+    public HostService service() {
         return this;
     }
 
     @Override
-    public Software software() {
+    public AgentInstallation software() {
         return this;
     }
 

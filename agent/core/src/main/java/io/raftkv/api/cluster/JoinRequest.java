@@ -1,6 +1,6 @@
 package io.raftkv.api.cluster;
 
-import io.raftkv.api.Formats;
+import io.raftkv.api.SupportedFormats;
 
 /**
  * {@code POST /cluster/join}.
@@ -23,7 +23,7 @@ public record JoinRequest(
         String version,
         Boolean nonvoter,
         String clusterId,
-        Formats reads) {
+        SupportedFormats reads) {
     public JoinRequest(
             String nodeId,
             String addr,

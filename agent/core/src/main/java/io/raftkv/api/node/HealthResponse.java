@@ -1,6 +1,6 @@
 package io.raftkv.api.node;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import java.util.List;
 
 /**
@@ -14,9 +14,9 @@ import java.util.List;
  *     null} where it is not told: by {@code /ready}, by a check that hangs, and by agents of version 1.0.0
  */
 public record HealthResponse(
-        String status, String nodeId, List<String> reasons, Boolean votes, List<Problem> problems) {
-    public static HealthResponse of(String status, String nodeId, List<Problem> problems, Boolean votes) {
+        String status, String nodeId, List<String> reasons, Boolean votes, List<HealthProblem> problems) {
+    public static HealthResponse of(String status, String nodeId, List<HealthProblem> problems, Boolean votes) {
         return new HealthResponse(
-                status, nodeId, problems.stream().map(Problem::text).toList(), votes, problems);
+                status, nodeId, problems.stream().map(HealthProblem::text).toList(), votes, problems);
     }
 }

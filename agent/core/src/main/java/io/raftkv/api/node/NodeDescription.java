@@ -1,6 +1,6 @@
 package io.raftkv.api.node;
 
-import io.raftkv.api.Formats;
+import io.raftkv.api.SupportedFormats;
 
 /**
  * What a node says of itself, to other members and in the replicated state.
@@ -13,8 +13,14 @@ import io.raftkv.api.Formats;
  * @param reads the formats that its program reads; version 1.0.0 does not say it
  */
 public record NodeDescription(
-        String nodeId, String address, String http, String instanceId, long bootId, String version, Formats reads) {
+        String nodeId,
+        String address,
+        String http,
+        String instanceId,
+        long bootId,
+        String version,
+        SupportedFormats reads) {
     public NodeDescription {
-        reads = reads == null ? Formats.NOT_ANNOUNCED : reads;
+        reads = reads == null ? SupportedFormats.NOT_ANNOUNCED : reads;
     }
 }

@@ -78,7 +78,7 @@ public final class AgentClient implements Closeable {
     private final Map<String, String> marks;
     private final ClusterTagGuard guard;
     private final ClusterTagGuard guardOfLocks;
-    private final Requests requests;
+    private final RequestSender requests;
 
     private AgentClient(
             List<Endpoint> endpoints,
@@ -95,7 +95,7 @@ public final class AgentClient implements Closeable {
         this.marks = Map.copyOf(marks);
         this.guard = new ClusterTagGuard(expectedClusterId);
         this.guardOfLocks = ClusterTagGuard.followingEpochs(expectedClusterId);
-        this.requests = new Requests(endpoints, transport, guard, token);
+        this.requests = new RequestSender(endpoints, transport, guard, token);
     }
 
     /** @param timeout for each call, repeats included */
@@ -358,11 +358,11 @@ public final class AgentClient implements Closeable {
     public StoredEntry read(byte[] key, boolean stale) {
         HttpReply reply =
                 requests.send(HttpCall.get(KeyUrlEncoder.of(key) + (stale ? "?consistency=stale" : "")), timeout);
-        KeyLife life = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
-                .<KeyLife>map(KeyLife.OfSession::new)
+        KeyTtl life = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
+                .<KeyTtl>map(KeyTtl.OfSession::new)
                 .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
-                        .map(seconds -> new KeyLife.Timed(1000 * Long.parseLong(seconds))))
-                .orElse(KeyLife.PERMANENT);
+                        .map(seconds -> new KeyTtl.Timed(1000 * Long.parseLong(seconds))))
+                .orElse(KeyTtl.PERMANENT);
         return new StoredEntry(reply.body(), revision(reply), life);
     }
 
@@ -374,7 +374,7 @@ public final class AgentClient implements Closeable {
     /** @param ttl after which the key goes away; empty for one that stays */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
         String target = KeyUrlEncoder.of(key)
-                + ttl.map(time -> "?ttl=" + KeyLife.text(time)).orElse("");
+                + ttl.map(time -> "?ttl=" + KeyTtl.text(time)).orElse("");
         return revision(requests.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
@@ -423,7 +423,7 @@ public final class AgentClient implements Closeable {
     }
 
     /** To one agent only, of the same cluster as all that answered before. A restore keeps sessions, so the epoch may rise. */
-    Requests requestsTo(Endpoint endpoint) {
-        return new Requests(List.of(endpoint), transport, guardOfLocks, token);
+    RequestSender requestsTo(Endpoint endpoint) {
+        return new RequestSender(List.of(endpoint), transport, guardOfLocks, token);
     }
 }

@@ -69,7 +69,7 @@ public final class AgentException extends CtlException {
             case LEASE_HELD -> "raftkvctl lease show; once that operation has ended, retry this one";
             case LEASE_LOST -> "another operation acquired the lease; check what it changed before you continue";
             case OUTCOME_UNKNOWN -> "the change may have been applied; check before you retry";
-            case SUPERSEDED -> Readmission.of("ID");
+            case SUPERSEDED -> RejoinAdvice.of("ID");
             case UNKNOWN_PATH -> "this agent does not support the request; compare the versions: raftkvctl version";
             case BAD_REQUEST,
                     KEY_NOT_FOUND,

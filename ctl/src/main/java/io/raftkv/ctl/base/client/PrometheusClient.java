@@ -32,7 +32,7 @@ public final class PrometheusClient implements Closeable {
 
     private final Map<String, String> headers;
     private final SocketTransport transport;
-    private final Requests requests;
+    private final RequestSender requests;
     private final Duration timeout;
 
     /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
@@ -58,8 +58,8 @@ public final class PrometheusClient implements Closeable {
                 .map(text -> Map.of("Authorization", "Basic " + text))
                 .orElse(Map.of());
         this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
-        this.requests =
-                new Requests(List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
+        this.requests = new RequestSender(
+                List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
     }
 
@@ -130,7 +130,7 @@ public final class PrometheusClient implements Closeable {
 
     /** The remedies that come with it are about agents. */
     private CtlException ofPrometheus(CtlException e) {
-        if (Requests.isMistrust(e)) {
+        if (RequestSender.isMistrust(e)) {
             return new CtlException(
                     e.exitCode(),
                     "Prometheus: " + e.getMessage(),

@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.KeyStores;
 import io.raftkv.tls.PemFiles;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ public final class TlsSockets {
             } catch (IOException | GeneralSecurityException e) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "TLS cannot be set up: " + ProblemWords.of(e),
+                        "TLS cannot be set up: " + ErrorMessages.of(e),
                         "check --ca, --cert and --key; they must be PEM files",
                         e);
             }

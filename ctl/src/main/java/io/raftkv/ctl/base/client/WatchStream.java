@@ -46,7 +46,7 @@ public final class WatchStream implements Closeable {
                 throw new EOFException("the token was rotated");
             }
             if (line.end() != null) {
-                throw new AgentException(Requests.codeOf(line.end(), ErrorCode.NOT_READY), line.error());
+                throw new AgentException(RequestSender.codeOf(line.end(), ErrorCode.NOT_READY), line.error());
             }
             if (Boolean.TRUE.equals(line.reset())) {
                 reset = true;

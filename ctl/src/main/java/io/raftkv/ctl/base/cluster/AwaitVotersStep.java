@@ -35,7 +35,7 @@ public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) im
     /** A node that gets closer will arrive: after hours of copying, what was written meanwhile takes time, too. */
     @Override
     public void act(ProgressListener listener) {
-        Patience patience = cluster.patience();
+        Timeouts patience = cluster.patience();
         patience.until(
                 patience.progress(),
                 this::missing,

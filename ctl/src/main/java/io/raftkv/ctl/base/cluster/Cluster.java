@@ -10,13 +10,13 @@ public interface Cluster {
     ClusterStatus status();
 
     /** How long is waited for it. */
-    Patience patience();
+    Timeouts patience();
 
     /** One of its nodes, whether it is up or not. */
-    Node node(String id);
+    ManagedNode node(String id);
 
     /** One that the inventory need not have yet. */
-    Node node(NodeEntry entry);
+    ManagedNode node(NodeEntry entry);
 
     /** Hands leadership over, and returns when the new leader has committed. */
     void transfer(String toNode);

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.cluster;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import java.time.Instant;
 
 /**
@@ -15,8 +15,8 @@ import java.time.Instant;
  */
 @JsonPropertyOrder({"severity", "code", "node", "evidence", "remedy"})
 public record ClusterFinding(
-        FindingSeverity severity, String node, @JsonIgnore Problem problem, Long sinceMillis) {
-    public ClusterFinding(FindingSeverity severity, String node, Problem problem) {
+        FindingSeverity severity, String node, @JsonIgnore HealthProblem problem, Long sinceMillis) {
+    public ClusterFinding(FindingSeverity severity, String node, HealthProblem problem) {
         this(severity, node, problem, null);
     }
 

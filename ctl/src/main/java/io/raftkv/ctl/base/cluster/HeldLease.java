@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class HeldLease implements AutoCloseable {
     private HeldLease(AgentClient client, OptionalLong lease) {
         this.client = client;
         this.lease = lease;
-        this.renewal = Executors.newSingleThreadScheduledExecutor(Daemon.named("lease-renewal"));
+        this.renewal = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("lease-renewal"));
     }
 
     /**

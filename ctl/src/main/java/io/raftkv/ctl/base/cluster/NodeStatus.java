@@ -2,10 +2,10 @@ package io.raftkv.ctl.base.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
-import io.raftkv.ctl.base.client.Readmission;
-import io.raftkv.ctl.base.client.Requests;
+import io.raftkv.ctl.base.client.RejoinAdvice;
+import io.raftkv.ctl.base.client.RequestSender;
 import io.raftkv.ctl.base.output.CtlException;
 import java.util.List;
 
@@ -47,7 +47,7 @@ public record NodeStatus(
         String address,
         String http,
         String cluster,
-        List<Problem> problems,
+        List<HealthProblem> problems,
         @JsonIgnore CtlException refusal) {
     /** A greater {@code lag} is a finding. */
     public static final long LAG_WARNING = 1_000;
@@ -61,12 +61,12 @@ public record NodeStatus(
     /** The problems for people. */
     @JsonProperty("reasons")
     public List<String> reasons() {
-        return problems.stream().map(Problem::text).toList();
+        return problems.stream().map(HealthProblem::text).toList();
     }
 
     /** Whether it says itself that its cluster is no longer this one. */
     boolean isOut() {
-        return problems.stream().anyMatch(Readmission::isNeeded);
+        return problems.stream().anyMatch(RejoinAdvice::isNeeded);
     }
 
     @JsonIgnore
@@ -81,7 +81,7 @@ public record NodeStatus(
     /** Whether its process takes connections and does not answer. */
     @JsonIgnore
     public boolean isHung() {
-        return !isUp() && refusal != null && Requests.isSilence(refusal);
+        return !isUp() && refusal != null && RequestSender.isSilence(refusal);
     }
 
     /** Whether the leader says that it is joining, or about to get its vote. */
@@ -96,7 +96,7 @@ public record NodeStatus(
 
     /** Whether it says itself that it hears no leader, though there may be one. */
     boolean lacksLeader() {
-        return problems.stream().anyMatch(problem -> problem.code().equals(Problem.NO_LEADER));
+        return problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
     }
 
     /** Whether it is a voter in the configuration; one that is down or fenced is, too. */

@@ -3,9 +3,9 @@ package io.raftkv.ctl.base.cluster;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.DataMove;
-import io.raftkv.datadir.DataPlace;
-import io.raftkv.datadir.MovedData;
+import io.raftkv.datadir.MovableDataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * @param restarts whether the service is started again when this is taken back
  */
-public record SetAsideStep(String name, Cluster cluster, Node node, DataPlace place, boolean restarts) implements Step {
-    private MovedData data() {
+public record SetAsideStep(String name, Cluster cluster, ManagedNode node, DataLocation place, boolean restarts)
+        implements Step {
+    private MovableDataDirectory data() {
         return node.data(place);
     }
 

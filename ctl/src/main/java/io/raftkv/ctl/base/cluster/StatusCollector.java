@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.cluster;
 
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.Quorum;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
@@ -8,7 +8,7 @@ import io.raftkv.api.node.DiskStats;
 import io.raftkv.api.node.HealthResponse;
 import io.raftkv.api.node.StatsResponse;
 import io.raftkv.ctl.base.client.ClusterTag;
-import io.raftkv.ctl.base.client.EarlierAgents;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class StatusCollector {
                 tolerates(new Quorum(voters), leader, nodes),
                 nodes,
                 List.of());
-        return Diagnosis.of(undiagnosed, authority.isPresent());
+        return ClusterHealthEvaluator.of(undiagnosed, authority.isPresent());
     }
 
     /** While a node leads there is a majority, also where it is only just so because others are behind. */
@@ -143,9 +143,9 @@ final class StatusCollector {
         Long lag = applied != null && leaderApplied.isPresent()
                 ? Long.valueOf(Math.max(0, leaderApplied.get() - applied))
                 : member.lag();
-        List<Problem> problems =
-                new ArrayList<>(health.map(EarlierAgents::problems).orElse(List.of()));
-        probe.flatMap(NodeProbeResult::failure).ifPresent(why -> problems.add(new Problem("NO_ANSWER", why)));
+        List<HealthProblem> problems =
+                new ArrayList<>(health.map(LegacyHealthParser::problems).orElse(List.of()));
+        probe.flatMap(NodeProbeResult::failure).ifPresent(why -> problems.add(new HealthProblem("NO_ANSWER", why)));
         return new NodeStatus(
                 member.id(),
                 role(member, stats),

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.disk.TextEncodingException;
 import io.raftkv.disk.TextFile;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystemException;
@@ -40,7 +40,7 @@ public record ContextFile(
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "cannot read " + path + ": " + ProblemWords.reason(e),
+                    "cannot read " + path + ": " + ErrorMessages.reason(e),
                     "check --config or RAFTKVCTL_CONFIG",
                     e);
         }
@@ -86,14 +86,14 @@ public record ContextFile(
             Files.createFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             if (Files.exists(target)) {
-                Files.writeString(temporary, ContextEdit.apply(TextFile.read(target), this));
+                Files.writeString(temporary, ContextFileEditor.apply(TextFile.read(target), this));
                 letTheSameUsersRead(target, temporary);
             } else {
                 Files.writeString(temporary, ContextYaml.format(this));
             }
             move(temporary, target);
         } catch (IOException e) {
-            throw new CtlException(ExitCode.FAILURE, "cannot write " + path + ": " + ProblemWords.reason(e), null, e);
+            throw new CtlException(ExitCode.FAILURE, "cannot write " + path + ": " + ErrorMessages.reason(e), null, e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.context;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
 import io.raftkv.util.InvisibleCharacters;
@@ -82,7 +82,12 @@ final class ContextYaml {
         LoaderOptions options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
         DumperOptions defaults = new DumperOptions();
-        return new Yaml(new StringConstructor(options), new Representer(defaults), defaults, options, new AsWritten());
+        return new Yaml(
+                new StringConstructor(options),
+                new Representer(defaults),
+                defaults,
+                options,
+                new LiteralScalarResolver());
     }
 
     private static String line(Mark mark) {
@@ -118,7 +123,7 @@ final class ContextYaml {
         }
     }
 
-    private static final class AsWritten extends Resolver {
+    private static final class LiteralScalarResolver extends Resolver {
         @Override
         protected void addImplicitResolvers() {
             addImplicitResolver(Tag.MERGE, MERGE, "<");
@@ -155,7 +160,7 @@ final class ContextYaml {
                 fields.flag("protected"),
                 fields.text("cluster_id"),
                 endpoints,
-                fields.text("token_file").map(HomePath::of),
+                fields.text("token_file").map(TildeExpander::of),
                 fields.has("tls") ? tls(fields.get("tls")) : ClientTlsFiles.NONE,
                 nodes,
                 Optional.ofNullable(fields.get("prometheus")).map(ContextYaml::prometheus));
@@ -167,23 +172,23 @@ final class ContextYaml {
         }
         Fields fields = new Fields(item, "prometheus", "url", "login_file");
         return new PrometheusEndpoint(
-                fields.required("url"), fields.text("login_file").map(HomePath::of));
+                fields.required("url"), fields.text("login_file").map(TildeExpander::of));
     }
 
     private static NamedRepository repository(Object item) {
         Fields fields = new Fields(item, "a repository", "name", "path", "key_file");
         return new NamedRepository(
                 fields.required("name"),
-                new RepositoryAddress(HomePath.text(fields.required("path"))),
-                fields.text("key_file").map(HomePath::of));
+                new RepositoryAddress(TildeExpander.text(fields.required("path"))),
+                fields.text("key_file").map(TildeExpander::of));
     }
 
     private static ClientTlsFiles tls(Object item) {
         Fields fields = new Fields(item, "tls", "ca", "certificate", "key");
         return new ClientTlsFiles(
-                fields.text("ca").map(HomePath::of),
-                fields.text("certificate").map(HomePath::of),
-                fields.text("key").map(HomePath::of));
+                fields.text("ca").map(TildeExpander::of),
+                fields.text("certificate").map(TildeExpander::of),
+                fields.text("key").map(TildeExpander::of));
     }
 
     private static NodeEntry node(Object item) {
@@ -303,7 +308,7 @@ final class ContextYaml {
 
         boolean flag(String key) {
             try {
-                return Values.bool(text(key).orElse("false"));
+                return ValueParsers.bool(text(key).orElse("false"));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(key + " in " + where + ": " + e.getMessage(), e);
             }

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -54,10 +54,10 @@ public final class ChildProcess {
     }
 
     private Optional<CommandExit> finish(CommandInput input, OutputStream output, Duration timeout) {
-        Thread feeder = Daemon.start("feed child process", () -> feed(input));
-        Thread reader = Daemon.start("read child process", () -> pump(process.getInputStream(), output, true));
+        Thread feeder = DaemonThreads.start("feed child process", () -> feed(input));
+        Thread reader = DaemonThreads.start("read child process", () -> pump(process.getInputStream(), output, true));
         Thread errorReader =
-                Daemon.start("read errors child process", () -> pump(process.getErrorStream(), errors, false));
+                DaemonThreads.start("read errors child process", () -> pump(process.getErrorStream(), errors, false));
         try {
             boolean ended = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (!ended) {

@@ -29,7 +29,7 @@ public record ExitReason(String cause, Optional<String> remedy) {
 
     private static final String STARTED = " agent started ";
 
-    public static Optional<ExitReason> of(Service service) {
+    public static Optional<ExitReason> of(HostService service) {
         ExitReason[] last = {null};
         try {
             service.log(LogQuery.last(LINES), line -> {

@@ -37,7 +37,7 @@ public final class Host {
      * @param name for messages
      */
     public static Host here(String name) {
-        return new Host(name, new LocalCommands(name), false);
+        return new Host(name, new LocalCommandRunner(name), false);
     }
 
     /** The id of the node that lives on it, for messages. */
@@ -137,9 +137,9 @@ public final class Host {
 
     /** @param name of what is copied, for messages */
     public void copy(CopySource source, String name, HostFile target, Duration timeout) throws IOException {
-        HostCommand command = FileCopy.command(source, target, sudo, timeout);
+        HostCommand command = AtomicFileCopy.command(source, target, sudo, timeout);
         CommandOutcome outcome = run(command);
-        if (outcome.exitStatus() == FileCopy.INCOMPLETE_STATUS) {
+        if (outcome.exitStatus() == AtomicFileCopy.INCOMPLETE_STATUS) {
             throw new HostException(
                     HostProblem.COPY_INCOMPLETE,
                     node + ": " + name + " was not copied completely; " + target.path() + " is unchanged",

@@ -3,14 +3,14 @@ package io.raftkv.ctl.base.host;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.util.Check;
-import io.raftkv.util.UnreadableText;
+import io.raftkv.util.InvalidUtf8;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * A program and its arguments for a host, never a line for a shell.
  *
- * @param arguments the program first; none holds a NUL, which no argument can carry, or {@link UnreadableText}
+ * @param arguments the program first; none holds a NUL, which no argument can carry, or {@link InvalidUtf8}
  * @param asRoot needs root's rights there; {@code sudo -n} gives them to a user who has not
  * @param timeout until it must have ended, the connection to the host included
  */
@@ -25,7 +25,7 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
         Check.argument(!arguments.isEmpty(), "a command without a program");
         Check.argument(
                 arguments.stream().noneMatch(argument -> argument.indexOf('\0') >= 0), "an argument holds a NUL");
-        arguments.stream().filter(UnreadableText::isIn).findFirst().ifPresent(name -> {
+        arguments.stream().filter(InvalidUtf8::isIn).findFirst().ifPresent(name -> {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the name '" + name + "' is not valid UTF-8, so it cannot be passed to another program",

@@ -15,12 +15,12 @@ public final class Hosts implements AutoCloseable {
     public static final String SSH_PROGRAM = "RAFTKVCTL_SSH";
 
     private final Map<String, String> environment;
-    private final Function<NodeEntry, Optional<Service>> others;
+    private final Function<NodeEntry, Optional<HostService>> others;
     private final Map<String, Host> hosts = new HashMap<>();
     private SshConnections connections;
 
     /** @param others finds the service of a node that systemd does not look after */
-    public Hosts(Map<String, String> environment, Function<NodeEntry, Optional<Service>> others) {
+    public Hosts(Map<String, String> environment, Function<NodeEntry, Optional<HostService>> others) {
         this.environment = Map.copyOf(environment);
         this.others = others;
     }
@@ -36,8 +36,8 @@ public final class Hosts implements AutoCloseable {
     }
 
     /** Connects to nothing yet. */
-    public Service service(NodeEntry node) {
-        Optional<Service> other = node.isLocal() ? others.apply(node) : Optional.empty();
+    public HostService service(NodeEntry node) {
+        Optional<HostService> other = node.isLocal() ? others.apply(node) : Optional.empty();
         return other.orElseGet(() -> new SystemdService(host(node), node.serviceName()));
     }
 
@@ -61,18 +61,18 @@ public final class Hosts implements AutoCloseable {
     }
 
     /** Returns the agent's offline commands on the node's host. */
-    public OfflineAgent offlineAgent(NodeEntry node) {
+    public OfflineAgentRunner offlineAgent(NodeEntry node) {
         String program = node.isLocal() ? AgentBinaryLocator.find(environment).toString() : "raftkv-agent";
-        return new OfflineAgent(host(node), program, node.sudo());
+        return new OfflineAgentRunner(host(node), program, node.sudo());
     }
 
     private CommandRunner runner(NodeEntry node) {
         if (node.ssh().isPresent()) {
-            return new OpenSsh(
+            return new SshCommandRunner(
                     node.id(), node.ssh().get(), value(SSH_CONFIG).map(Path::of), Optional.empty(), connections());
         }
         if (node.isLocal()) {
-            return new LocalCommands(node.id());
+            return new LocalCommandRunner(node.id());
         }
         return (command, output) -> {
             throw new HostException(
@@ -84,14 +84,14 @@ public final class Hosts implements AutoCloseable {
     }
 
     /** A machine that is no node, but keeps files. Connects to nothing yet. */
-    public synchronized FileServer fileServer(SshLogin login) {
-        OpenSsh ssh = new OpenSsh(
+    public synchronized SftpHost fileServer(SshLogin login) {
+        SshCommandRunner ssh = new SshCommandRunner(
                 login.name(),
                 login.destination(),
                 login.configuration().or(() -> value(SSH_CONFIG).map(Path::of)),
                 login.identity(),
                 connections());
-        return new FileServer(ssh, login.name());
+        return new SftpHost(ssh, login.name());
     }
 
     private SshConnections connections() {

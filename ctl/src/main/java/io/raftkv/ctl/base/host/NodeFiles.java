@@ -1,11 +1,11 @@
 package io.raftkv.ctl.base.host;
 
 import io.raftkv.api.OfflineException;
+import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.DataMover;
-import io.raftkv.datadir.DataMoves;
-import io.raftkv.datadir.DataPlace;
 import io.raftkv.datadir.FileView;
-import io.raftkv.datadir.MovedData;
+import io.raftkv.datadir.LocalDataMover;
+import io.raftkv.datadir.MovableDataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,14 +14,14 @@ import java.util.Optional;
 /** The files of a node on its machine, and the way to move its data directory there. */
 public record NodeFiles(FileView view, DataMover mover) {
     /** Of this machine, with the rights of this user. */
-    public static final NodeFiles HERE = new NodeFiles(DataMoves.FILES, HostMover.HERE);
+    public static final NodeFiles HERE = new NodeFiles(LocalDataMover.FILES, HostDataMover.HERE);
 
     public static NodeFiles of(Host host) {
-        return new NodeFiles(new HostFiles(host), new HostMover(host));
+        return new NodeFiles(new HostFileView(host), new HostDataMover(host));
     }
 
-    public MovedData data(DataPlace place) {
-        return new MovedData(view, mover, place);
+    public MovableDataDirectory data(DataLocation place) {
+        return new MovableDataDirectory(view, mover, place);
     }
 
     /**
@@ -32,18 +32,18 @@ public record NodeFiles(FileView view, DataMover mover) {
      */
     public Optional<Path> asideFor(Path data) throws IOException {
         try {
-            return MovedData.asideFor(view, data, Instant.now());
+            return MovableDataDirectory.asideFor(view, data, Instant.now());
         } catch (OfflineException e) {
-            throw OfflineAgent.failure(e);
+            throw OfflineAgentRunner.failure(e);
         }
     }
 
     /** The same, for the data of a member that the cluster goes on without. */
     public Optional<Path> asideForRemoved(Path data) throws IOException {
         try {
-            return MovedData.asideForRemoved(view, data, Instant.now());
+            return MovableDataDirectory.asideForRemoved(view, data, Instant.now());
         } catch (OfflineException e) {
-            throw OfflineAgent.failure(e);
+            throw OfflineAgentRunner.failure(e);
         }
     }
 }

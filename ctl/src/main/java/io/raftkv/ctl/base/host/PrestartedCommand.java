@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,18 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A command of an {@link OfflineAgent} that has started and waits for the signal to begin. If it is closed before that, it
+ * A command of an {@link OfflineAgentRunner} that has started and waits for the signal to begin. If it is closed before that, it
  * ends. If it ended too early, because the connection to its host was lost or its program cannot wait, it is run again.
  */
 public final class PrestartedCommand implements Closeable {
     private static final String WAITING = "--when-told";
 
-    private final OfflineAgent agent;
+    private final OfflineAgentRunner agent;
     private final List<String> arguments;
     private final CompletableFuture<Boolean> word = new CompletableFuture<>();
     private final CompletableFuture<String> answer;
 
-    PrestartedCommand(OfflineAgent agent, List<String> arguments) {
+    PrestartedCommand(OfflineAgentRunner agent, List<String> arguments) {
         this.agent = agent;
         this.arguments = List.copyOf(arguments);
         List<String> waiting = new ArrayList<>(arguments);
@@ -39,7 +39,7 @@ public final class PrestartedCommand implements Closeable {
     }
 
     private static void start(Runnable task) {
-        Daemon.start("waiting command", task);
+        DaemonThreads.start("waiting command", task);
     }
 
     /**

@@ -95,7 +95,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     /** @return why the agent there would not start with this text in this place, in its own words; empty if it would */
-    public List<String> problemsWith(String text, RemoteFilePermissions rights, Software agent) {
+    public List<String> problemsWith(String text, RemoteFilePermissions rights, AgentInstallation agent) {
         RemoteFile trial = beside(".next");
         try {
             trial.write(text, rights);

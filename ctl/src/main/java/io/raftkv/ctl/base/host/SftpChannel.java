@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.host;
 
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,17 +11,17 @@ public final class SftpChannel implements AutoCloseable {
     private static final int ERROR_BYTES_MAX = 16 << 10;
     private static final long END_MILLIS_MAX = 2_000;
 
-    private final OpenSsh ssh;
+    private final SshCommandRunner ssh;
     private final String name;
     private final Process process;
     private final BoundedOutputStream errors = new BoundedOutputStream(ERROR_BYTES_MAX);
     private final Thread reader;
 
-    SftpChannel(OpenSsh ssh, String name, Process process) {
+    SftpChannel(SshCommandRunner ssh, String name, Process process) {
         this.ssh = ssh;
         this.name = name;
         this.process = process;
-        this.reader = Daemon.start("errors of ssh", this::readErrors);
+        this.reader = DaemonThreads.start("errors of ssh", this::readErrors);
     }
 
     private void readErrors() {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** A unit of systemd on some host. */
-public final class SystemdService implements Service {
+public final class SystemdService implements HostService {
     private static final int EVIDENCE_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
     private static final int NOT_LOADED_STATUS = 5;
@@ -113,8 +113,8 @@ public final class SystemdService implements Service {
     }
 
     @Override
-    public Software software() {
-        return new HostSoftware(host, unit);
+    public AgentInstallation software() {
+        return new HostAgentInstallation(host, unit);
     }
 
     @Override

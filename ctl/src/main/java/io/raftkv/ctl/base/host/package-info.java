@@ -2,10 +2,10 @@
  * How raftkvctl reaches what HTTP cannot: a service that is down, its log, files and packages, and the data of a
  * stopped node.
  *
- * <p>{@link io.raftkv.ctl.base.host.Host} is the machine of a node, {@link io.raftkv.ctl.base.host.Service} its process; both
+ * <p>{@link io.raftkv.ctl.base.host.Host} is the machine of a node, {@link io.raftkv.ctl.base.host.HostService} its process; both
  * come from {@link io.raftkv.ctl.base.host.Hosts}, which reads the inventory. Under them a {@link
  * io.raftkv.ctl.base.host.CommandRunner} starts programs, through the system's own OpenSSH or on this machine. {@link
- * io.raftkv.ctl.base.host.OfflineAgent} starts the agent's own program on a stopped node's data: what needs the key space
+ * io.raftkv.ctl.base.host.OfflineAgentRunner} starts the agent's own program on a stopped node's data: what needs the key space
  * (RocksDB) is no part of raftkvctl. {@link io.raftkv.ctl.base.host.NodeFiles} sees and moves data directories there.
  *
  * <p>Invariants: a command is a list of arguments from end to end, quoted once, for the POSIX shell that ssh starts

@@ -57,7 +57,7 @@ final class JournalFile implements Closeable {
     static JournalFile open(Disk disk, Path path) throws IOException {
         DiskFile file = disk.openForWriting(path);
         try {
-            JournalLines.Content content = content(path, file);
+            JournalCodec.Content content = content(path, file);
             Operation operation = operation(path, content);
             if (content.validBytes() < file.size()) {
                 file.truncate(content.validBytes());
@@ -74,12 +74,12 @@ final class JournalFile implements Closeable {
     /** @return empty when the first line was never completed: the operation never began */
     static Optional<Operation> read(Disk disk, Path path) throws IOException {
         try (DiskFile file = disk.openForReading(path)) {
-            JournalLines.Content content = content(path, file);
+            JournalCodec.Content content = content(path, file);
             return content.records().isEmpty() ? Optional.empty() : Optional.of(operation(path, content));
         }
     }
 
-    private static JournalLines.Content content(Path path, DiskFile file) throws IOException {
+    private static JournalCodec.Content content(Path path, DiskFile file) throws IOException {
         long size = file.size();
         if (size > SIZE_BYTES_MAX) {
             throw new JournalCorruptException(path, 1, 0, "the file (" + size + " bytes) is not a valid journal");
@@ -88,10 +88,10 @@ final class JournalFile implements Closeable {
         while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {
             continue;
         }
-        return JournalLines.decode(path, java.util.Arrays.copyOf(bytes.array(), bytes.position()));
+        return JournalCodec.decode(path, java.util.Arrays.copyOf(bytes.array(), bytes.position()));
     }
 
-    private static Operation operation(Path path, JournalLines.Content content) {
+    private static Operation operation(Path path, JournalCodec.Content content) {
         if (!content.records().isEmpty()
                 && content.records().get(0) instanceof JournalRecord.Begun begun
                 && begun.formatVersion() != JournalRecord.FORMAT_VERSION) {
@@ -127,7 +127,7 @@ final class JournalFile implements Closeable {
     private void write(JournalRecord record) throws IOException {
         Check.state(!broken, "the journal cannot be appended to after a failed write");
         broken = true;
-        byte[] line = JournalLines.encode(record);
+        byte[] line = JournalCodec.encode(record);
         file.write(ByteBuffer.wrap(line), sizeBytes);
         file.force();
         sizeBytes += line.length;
@@ -144,10 +144,10 @@ final class JournalFile implements Closeable {
      * JSON, a line feed. Lines at the end that are not whole, with no whole one after them, are a write that was cut
      * short: it was never acted upon. The rule of the agent's log.
      */
-    static final class JournalLines {
+    static final class JournalCodec {
         private static final int CHECKSUM_DIGITS = 8;
 
-        private JournalLines() {}
+        private JournalCodec() {}
 
         /** @param validBytes where the next line belongs; what is behind it is torn */
         record Content(List<JournalRecord> records, long validBytes) {}

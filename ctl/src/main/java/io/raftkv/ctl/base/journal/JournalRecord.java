@@ -34,7 +34,7 @@ public sealed interface JournalRecord {
             String subject,
             String context,
             String clusterId,
-            Operator operator,
+            OperatorIdentity operator,
             String program,
             long atMillis,
             JsonNode parameters,
@@ -46,7 +46,7 @@ public sealed interface JournalRecord {
     }
 
     /** Another process resumes the operation. */
-    record Resumed(Operator operator, long atMillis) implements JournalRecord {}
+    record Resumed(OperatorIdentity operator, long atMillis) implements JournalRecord {}
 
     /** Forced before the action begins: from here on the step may have had an effect. */
     record Intended(int step, long atMillis) implements JournalRecord {}
@@ -58,7 +58,7 @@ public sealed interface JournalRecord {
     record Failed(int step, String error, int exitCode, long atMillis) implements JournalRecord {}
 
     /** Forced before the first undo: from now on, the operation can only be rolled back. */
-    record AbortBegun(Operator operator, long atMillis) implements JournalRecord {}
+    record AbortBegun(OperatorIdentity operator, long atMillis) implements JournalRecord {}
 
     /** @param undone false for a step that cannot be rolled back */
     record Undone(int step, boolean undone, String remark, long atMillis) implements JournalRecord {}

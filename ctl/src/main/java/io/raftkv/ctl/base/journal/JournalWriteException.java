@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.journal;
 
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -9,6 +9,6 @@ final class JournalWriteException extends IOException {
     private static final long serialVersionUID = 1L;
 
     JournalWriteException(Path file, IOException cause) {
-        super("cannot write the journal " + file + ": " + ProblemWords.reason(cause), cause);
+        super("cannot write the journal " + file + ": " + ErrorMessages.reason(cause), cause);
     }
 }

@@ -1,14 +1,14 @@
 package io.raftkv.ctl.base.journal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import java.util.List;
 
 /** A kind of procedure as commands know it: built again from a journal, and what it says when it is done. */
 public interface OperationKind extends ProcedureKind {
     /** The result, made from the journal alone: the same whether the operation was interrupted or not. */
-    Report report(Operation done);
+    CommandReport report(Operation done);
 
     /** Which of its steps hold the lease on changes to the cluster: all, unless a kind knows better. */
     default LeasePolicy lease(JsonNode parameters) {

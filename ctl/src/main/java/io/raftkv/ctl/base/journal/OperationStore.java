@@ -57,7 +57,8 @@ public final class OperationStore {
      * @param context name of the cluster's context
      * @throws CtlException when an unfinished operation works on the same subject
      */
-    public LockedOperation begin(Procedure procedure, String id, String context, Operator operator, String program)
+    public LockedOperation begin(
+            Procedure procedure, String id, String context, OperatorIdentity operator, String program)
             throws IOException {
         try (OperationLock ignored = lockDirectory()) {
             List<StoredOperation> stored = list();

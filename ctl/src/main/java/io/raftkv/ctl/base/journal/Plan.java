@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.journal;
 
 import io.raftkv.ctl.base.output.Cell;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.util.List;
 
@@ -23,12 +23,12 @@ public record Plan(String title, List<String> steps, List<String> consequences) 
         return new Plan(procedure.title(), procedure.stepNames(), procedure.consequences());
     }
 
-    public Report report() {
-        return addTo(Report.of("Plan", this).line(Cell.of("PLAN  " + title, TextStyle.STRONG)));
+    public CommandReport report() {
+        return addTo(CommandReport.of("Plan", this).line(Cell.of("PLAN  " + title, TextStyle.STRONG)));
     }
 
     /** Steps and consequences, below a title. */
-    public Report addTo(Report report) {
+    public CommandReport addTo(CommandReport report) {
         for (int i = 0; i < steps.size(); i++) {
             report.line("  " + (i + 1) + ". " + steps.get(i));
         }

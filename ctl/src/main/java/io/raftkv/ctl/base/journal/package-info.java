@@ -3,7 +3,7 @@
  *
  * <p>A {@link io.raftkv.ctl.base.journal.Procedure} is a list of {@link io.raftkv.ctl.base.journal.Step}s, each with a
  * precondition, an action, a proof and an undo; it is the plan that is shown and the plan that is carried out.
- * {@link io.raftkv.ctl.base.journal.OperationRun} carries it out or takes it back, and keeps a journal
+ * {@link io.raftkv.ctl.base.journal.OperationExecutor} carries it out or takes it back, and keeps a journal
  * ({@code agent/docs/formats/operation.md}) in the user's {@link io.raftkv.ctl.base.journal.OperationStore}. After an
  * interruption a {@link io.raftkv.ctl.base.journal.ProcedureKind} makes the same steps again from the parameters in it.
  *

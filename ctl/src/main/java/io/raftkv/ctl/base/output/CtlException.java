@@ -78,7 +78,7 @@ public class CtlException extends RuntimeException {
         if (problem instanceof TargetNotCoveredException) {
             return ExitCode.NOT_COVERED;
         }
-        if (problem instanceof PlaceException place) {
+        if (problem instanceof RemoteStorageException place) {
             return place.exitCode();
         }
         return problem instanceof InsufficientSpaceException ? ExitCode.NO_ROOM : codeOfFiles(problem);

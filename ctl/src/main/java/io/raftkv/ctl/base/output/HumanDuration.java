@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
@@ -14,7 +14,8 @@ public final class HumanDuration {
     /** @throws IllegalArgumentException if the text is not a sum of whole numbers with units */
     public static Duration parse(String text) {
         try {
-            return Values.duration(WEEKS.matcher(text).replaceAll(weeks -> 7 * Long.parseLong(weeks.group(1)) + "d"));
+            return ValueParsers.duration(
+                    WEEKS.matcher(text).replaceAll(weeks -> 7 * Long.parseLong(weeks.group(1)) + "d"));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a duration; use a value such as 500ms, 30s, 1h30m or 7d", e);

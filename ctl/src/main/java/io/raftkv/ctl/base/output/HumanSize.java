@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.util.Check;
 import java.util.Locale;
 
@@ -17,12 +17,12 @@ public final class HumanSize {
      * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
      */
     public static long parse(String text) {
-        Values.twoMeanings(text).ifPresent(words -> {
+        ValueParsers.twoMeanings(text).ifPresent(words -> {
             throw new IllegalArgumentException(words);
         });
         try {
             Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
-            return Values.sizeBytes(text);
+            return ValueParsers.sizeBytes(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'" + text + "' is not a size; use a value such as 500KiB or 20MiB", e);
         }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.base.output;
 
 import io.raftkv.disk.TextFile;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -36,8 +36,8 @@ public final class LocalZone {
                 TimeZone.setDefault(zone.get());
             }
         } catch (IOException | DateTimeException e) {
-            err.println(VisibleText.ofMessage("warning: times are in UTC, because TZ=" + variable + " cannot be used: "
-                    + ProblemWords.reason(e)));
+            err.println(TerminalEscaper.ofMessage("warning: times are in UTC, because TZ=" + variable
+                    + " cannot be used: " + ErrorMessages.reason(e)));
             TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         }
     }

@@ -49,7 +49,7 @@ public final class Output {
     }
 
     /** Prints a result. */
-    public void print(Report report) {
+    public void print(CommandReport report) {
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), false));
             case YAML -> console.out().print(ResultSerializer.yaml(report.kind(), report.data()));
@@ -61,7 +61,7 @@ public final class Output {
     }
 
     /** As {@link #printMore}, but on a terminal it takes the place of the last one, as {@code --watch} does. */
-    public void printNext(Report report) {
+    public void printNext(CommandReport report) {
         boolean forPeople = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
         if (forPeople && console.outTerminal() && !console.screen().dumb()) {
             console.out().print(CLEAR_SCREEN);
@@ -70,7 +70,7 @@ public final class Output {
     }
 
     /** Prints one of a stream of results: JSON on one line each, YAML as documents. */
-    public void printMore(Report report) {
+    public void printMore(CommandReport report) {
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), true));
             case YAML -> console.out().print("---\n" + ResultSerializer.yaml(report.kind(), report.data()));
@@ -81,15 +81,15 @@ public final class Output {
         console.out().flush();
     }
 
-    private List<String> text(Report report) {
+    private List<String> text(CommandReport report) {
         IntSupplier columns = console.outTerminal() ? console.screen().columns() : () -> Integer.MAX_VALUE;
         return report.text(format == OutputFormat.WIDE, outPalette, columns);
     }
 
     /** Programs get them as they are. */
-    private void printNames(Report report) {
+    private void printNames(CommandReport report) {
         for (String name : report.names()) {
-            console.out().println(console.outTerminal() ? VisibleText.ofLine(name) : name);
+            console.out().println(console.outTerminal() ? TerminalEscaper.ofLine(name) : name);
         }
     }
 
@@ -99,7 +99,7 @@ public final class Output {
 
     /** Prints a line of another program's result as soon as it comes. */
     public void printLine(String line) {
-        console.out().println(VisibleText.ofMessage(line));
+        console.out().println(TerminalEscaper.ofMessage(line));
         console.out().flush();
     }
 
@@ -117,13 +117,13 @@ public final class Output {
     /** @param sign is printed as it is, with its colour */
     private void say(String sign, String line) {
         if (!isQuiet()) {
-            console.err().println(sign + VisibleText.ofMessage(line));
+            console.err().println(sign + TerminalEscaper.ofMessage(line));
         }
     }
 
     /** Asks something; the answer is read from the same line. */
     public void ask(String question) {
-        console.err().print(VisibleText.ofMessage(question));
+        console.err().print(TerminalEscaper.ofMessage(question));
         console.err().flush();
     }
 
@@ -139,7 +139,7 @@ public final class Output {
 
     /** Something the person should know though the command goes on; also with {@code --quiet}. */
     public void warn(String line) {
-        console.err().println(errPalette.paint("warning:", TextStyle.WARNING) + " " + VisibleText.ofMessage(line));
+        console.err().println(errPalette.paint("warning:", TextStyle.WARNING) + " " + TerminalEscaper.ofMessage(line));
     }
 
     /**
@@ -154,17 +154,17 @@ public final class Output {
     /** Detail for {@code --verbose}. */
     public void detail(String line) {
         if (verbosity == Verbosity.VERBOSE) {
-            console.err().println(errPalette.paint(VisibleText.ofMessage(line), TextStyle.FAINT));
+            console.err().println(errPalette.paint(TerminalEscaper.ofMessage(line), TextStyle.FAINT));
         }
     }
 
     /** @param totalBytes 0 when not known */
-    public Progress progress(String what, long totalBytes) {
-        return new Progress(console, isQuiet(), what, totalBytes);
+    public ProgressBar progress(String what, long totalBytes) {
+        return new ProgressBar(console, isQuiet(), what, totalBytes);
     }
 
     /** For a step without a measure: shows the words, the time gone by, and the latest note. */
-    public Progress waiting(String what) {
-        return new Progress(console, isQuiet(), what, Progress.NO_BYTES);
+    public ProgressBar waiting(String what) {
+        return new ProgressBar(console, isQuiet(), what, ProgressBar.NO_BYTES);
     }
 }

@@ -26,7 +26,7 @@ final class ResultSerializer {
             String text = onOneLine
                     ? Json.mapper().writeValueAsString(document)
                     : Json.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(document);
-            return VisibleText.ofMessage(text); // Jackson escapes only those of ASCII
+            return TerminalEscaper.ofMessage(text); // Jackson escapes only those of ASCII
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

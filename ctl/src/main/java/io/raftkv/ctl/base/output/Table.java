@@ -1,6 +1,6 @@
 package io.raftkv.ctl.base.output;
 
-import io.raftkv.ctl.base.output.Report.Page;
+import io.raftkv.ctl.base.output.CommandReport.RenderOptions;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,10 +69,10 @@ public final class Table {
 
     /** The lines without trailing blanks; only the headings when there are no rows. */
     public List<String> lines(boolean wide, Palette palette) {
-        return lines(new Page(wide, palette, Integer.MAX_VALUE));
+        return lines(new RenderOptions(wide, palette, Integer.MAX_VALUE));
     }
 
-    List<String> lines(Page page) {
+    List<String> lines(RenderOptions page) {
         Palette palette = page.palette();
         int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++) {
@@ -100,7 +100,7 @@ public final class Table {
 
     /** A remark is a row with one cell; Markdown leaves the others empty. */
     List<String> markdown() {
-        List<Integer> shown = shown(new int[columns.size()], new Page(false, Palette.NONE, Integer.MAX_VALUE));
+        List<Integer> shown = shown(new int[columns.size()], new RenderOptions(false, Palette.NONE, Integer.MAX_VALUE));
         List<String> lines = new ArrayList<>();
         lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).heading()).toList()));
         lines.add(Markdown.row(shown.stream()
@@ -114,7 +114,7 @@ public final class Table {
         return lines;
     }
 
-    private List<Integer> shown(int[] widths, Page page) {
+    private List<Integer> shown(int[] widths, RenderOptions page) {
         List<Integer> shown = IntStream.range(0, widths.length)
                 .filter(i -> page.wide() || !columns.get(i).wideOnly())
                 .boxed()

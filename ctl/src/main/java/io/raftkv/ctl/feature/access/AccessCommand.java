@@ -2,14 +2,14 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.InsecureRequestSummary;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.access.AccessCommand.AccessShowCommand;
-import io.raftkv.ctl.service.credentials.Protection;
-import io.raftkv.ctl.service.credentials.Stage;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -19,11 +19,11 @@ import picocli.CommandLine.Command;
         description = "Enable or disable TLS and authentication, or rotate the JWT secret.",
         subcommands = {
             AccessShowCommand.class,
-            AccessCloseCommand.class,
-            AccessOpenCommand.class,
+            AccessEnableCommand.class,
+            AccessDisableCommand.class,
             AccessRotateCommand.class,
-            AccessCloseCommand.EarlierName.class,
-            AccessOpenCommand.EarlierName.class
+            AccessEnableCommand.LegacyAlias.class,
+            AccessDisableCommand.LegacyAlias.class
         })
 public final class AccessCommand extends GroupCommand {
     /** @param state {@code open}, {@code changing}, {@code closed}, or {@code partly closed} */
@@ -35,12 +35,12 @@ public final class AccessCommand extends GroupCommand {
             List<InsecureRequestSummary> unprotected,
             long watchedMs) {}
 
-    private record NodeAccess(String id, Stage http, Stage raft, Stage tokens) {}
+    private record NodeAccess(String id, SecurityStage http, SecurityStage raft, SecurityStage tokens) {}
 
     /** How all of these commands end, except {@code rotate}. */
-    static Report report(Invocation invocation, ClusterAccess cluster, Stragglers stragglers) {
+    static CommandReport report(Invocation invocation, ClusterSecurity cluster, InsecureClients stragglers) {
         String name = invocation.context().name();
-        List<Protection> all = cluster.protections();
+        List<SecurityMode> all = cluster.protections();
         String state = state(all);
         List<NodeAccess> nodes = cluster.members().stream()
                 .map(member -> new NodeAccess(
@@ -49,13 +49,13 @@ public final class AccessCommand extends GroupCommand {
                         member.protection().raft(),
                         member.protection().tokens()))
                 .toList();
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                         "Access",
                         new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
                 .name(state);
         Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
         for (MemberSecurity member : cluster.members()) {
-            Protection node = member.protection();
+            SecurityMode node = member.protection();
             table.row(
                     member.id(),
                     portWords(node.http()),
@@ -73,19 +73,19 @@ public final class AccessCommand extends GroupCommand {
                             default -> "partly secured";
                         })
                 .table(table);
-        return all.stream().anyMatch(Protection::isLenient) ? stragglers.addTo(report) : report;
+        return all.stream().anyMatch(SecurityMode::isLenient) ? stragglers.addTo(report) : report;
     }
 
-    private static String state(List<Protection> nodes) {
-        List<Stage> stages =
-                nodes.stream().flatMap(Protection::parts).distinct().toList();
-        if (stages.contains(Stage.ABLE) || stages.contains(Stage.CHANGING)) {
+    private static String state(List<SecurityMode> nodes) {
+        List<SecurityStage> stages =
+                nodes.stream().flatMap(SecurityMode::parts).distinct().toList();
+        if (stages.contains(SecurityStage.ABLE) || stages.contains(SecurityStage.CHANGING)) {
             return "changing";
         }
         return stages.size() == 1 ? stages.get(0).word() : "partly closed";
     }
 
-    private static String portWords(Stage port) {
+    private static String portWords(SecurityStage port) {
         return switch (port) {
             case OPEN -> "no TLS";
             case ABLE -> "TLS optional, outbound plaintext";
@@ -94,7 +94,7 @@ public final class AccessCommand extends GroupCommand {
         };
     }
 
-    private static String tokenWords(Stage tokens) {
+    private static String tokenWords(SecurityStage tokens) {
         return switch (tokens) {
             case OPEN -> "ignored";
             case ABLE, CHANGING -> "optional";
@@ -114,8 +114,8 @@ public final class AccessCommand extends GroupCommand {
     static final class AccessShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
-            ClusterAccess cluster = ClusterAccess.look(invocation);
-            invocation.print(report(invocation, cluster, Stragglers.of(cluster)));
+            ClusterSecurity cluster = ClusterSecurity.look(invocation);
+            invocation.print(report(invocation, cluster, InsecureClients.of(cluster)));
             return cluster.silent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }

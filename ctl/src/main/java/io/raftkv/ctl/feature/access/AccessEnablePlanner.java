@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.Stage;
+import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,19 +28,20 @@ final class AccessEnablePlanner {
      * @param anyway whether to include the last round even if it locks out clients
      */
     AccessMigration plan(Optional<String> peerName, Duration quietPeriod, boolean anyway) throws IOException {
-        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
         boolean exposed = !plain
-                && cluster.protections().stream().anyMatch(node -> node.http() == Stage.OPEN)
+                && cluster.protections().stream().anyMatch(node -> node.http() == SecurityStage.OPEN)
                 && cluster.members().stream()
-                        .anyMatch(member ->
-                                member.config().value(SecretChange.KEY).isPresent());
-        List<Round> rounds = new ArrayList<>(Round.toClose(cluster.protections(), !plain));
-        Outfit outfit = Outfit.of(invocation, cluster, !plain, peerName);
+                        .anyMatch(member -> member.config()
+                                .value(SecretRotationOperation.KEY)
+                                .isPresent());
+        List<RolloutPhase> rounds = new ArrayList<>(RolloutPhase.toClose(cluster.protections(), !plain));
+        HostCredentials outfit = HostCredentials.of(invocation, cluster, !plain, peerName);
         RestartPlan.requirePossible(invocation, cluster, rounds, outfit);
         boolean waits = !anyway
                 && !rounds.isEmpty()
                 && concernsClients(cluster)
-                && (rounds.size() > 1 || Stragglers.of(cluster).quiet().compareTo(quietPeriod) < 0);
+                && (rounds.size() > 1 || InsecureClients.of(cluster).quiet().compareTo(quietPeriod) < 0);
         if (waits) {
             rounds.remove(rounds.size() - 1);
         }
@@ -48,14 +49,14 @@ final class AccessEnablePlanner {
     }
 
     /** Where only the Raft port changes, no client has anything to do. */
-    private boolean concernsClients(ClusterAccess cluster) {
+    private boolean concernsClients(ClusterSecurity cluster) {
         return cluster.protections().stream()
-                .anyMatch(node -> node.closedTo(Stage.CHANGING, !plain).isLenient());
+                .anyMatch(node -> node.closedTo(SecurityStage.CHANGING, !plain).isLenient());
     }
 
     /** Returns the plan that the operator confirms. The migration must have at least one round. */
     Plan describe(AccessMigration migration) {
-        List<Round> rounds = migration.rounds();
+        List<RolloutPhase> rounds = migration.rounds();
         List<String> steps = new ArrayList<>(
                 migration.outfit().steps(invocation).stream().map(Step::name).toList());
         rounds.forEach(round -> steps.add(RestartPlan.step(migration.before(), round.words())));
@@ -66,7 +67,7 @@ final class AccessEnablePlanner {
                 migration.waitsForClients()
                         ? "no client is locked out until you run this command again"
                         : "LOCKED OUT afterward: every client without " + needs);
-        if (rounds.get(0).stage() != Stage.CLOSED) {
+        if (rounds.get(0).stage() != SecurityStage.CLOSED) {
             consequences.add("context " + name + " is updated to use " + needs);
         }
         return new Plan("Secure " + name, steps, consequences);

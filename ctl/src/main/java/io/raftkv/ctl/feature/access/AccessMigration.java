@@ -3,13 +3,13 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.ctl.base.client.Endpoint;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.Protection;
-import io.raftkv.ctl.service.credentials.Stage;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.util.List;
 
 /**
- * The work of one run of {@code access enable}. Each round is journaled as a separate {@link StageChange}.
+ * The work of one run of {@code access enable}. Each round is journaled as a separate {@link SecurityStageOperation}.
  *
  * @param before the cluster's state when the migration was planned
  * @param outfit the credentials that the first round installs
@@ -18,9 +18,9 @@ import java.util.List;
  * @param tokenExposed whether the cluster token has been sent over the network in plaintext
  */
 record AccessMigration(
-        ClusterAccess before,
-        List<Round> rounds,
-        Outfit outfit,
+        ClusterSecurity before,
+        List<RolloutPhase> rounds,
+        HostCredentials outfit,
         boolean plain,
         boolean waitsForClients,
         boolean tokenExposed) {
@@ -29,10 +29,11 @@ record AccessMigration(
     }
 
     /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
-    ClusterAccess carryOut(Invocation invocation) throws IOException {
-        ClusterAccess cluster = follow(invocation, before, before.protections());
-        for (Round round : rounds) {
-            new StageChange(invocation).carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : Outfit.NONE);
+    ClusterSecurity carryOut(Invocation invocation) throws IOException {
+        ClusterSecurity cluster = follow(invocation, before, before.protections());
+        for (RolloutPhase round : rounds) {
+            new SecurityStageOperation(invocation)
+                    .carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : HostCredentials.NONE);
             cluster = follow(
                     invocation,
                     cluster,
@@ -47,9 +48,9 @@ record AccessMigration(
      * @param nodes what they run with now
      * @return the cluster as that context sees it
      */
-    private ClusterAccess follow(Invocation invocation, ClusterAccess cluster, List<Protection> nodes)
+    private ClusterSecurity follow(Invocation invocation, ClusterSecurity cluster, List<SecurityMode> nodes)
             throws IOException {
-        if (nodes.stream().noneMatch(node -> node.http() == Stage.OPEN)) {
+        if (nodes.stream().noneMatch(node -> node.http() == SecurityStage.OPEN)) {
             for (String id : cluster.ids()) {
                 NodeEntry node = invocation.context().node(id).orElseThrow();
                 if (!Endpoint.parse(node.http()).secure()) {
@@ -58,10 +59,10 @@ record AccessMigration(
             }
         }
         if (nodes.stream()
-                .allMatch(node ->
-                        node.tokens() != Stage.OPEN && (plain || !node.http().isBefore(Stage.CHANGING)))) {
-            Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
+                .allMatch(node -> node.tokens() != SecurityStage.OPEN
+                        && (plain || !node.http().isBefore(SecurityStage.CHANGING)))) {
+            AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
         }
-        return ClusterAccess.toChange(invocation);
+        return ClusterSecurity.toChange(invocation);
     }
 }

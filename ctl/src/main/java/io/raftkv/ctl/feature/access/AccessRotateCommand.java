@@ -1,19 +1,19 @@
 package io.raftkv.ctl.feature.access;
 
-import static io.raftkv.ctl.base.host.SecretsFile.SECOND_SECRET;
-import static io.raftkv.ctl.base.host.SecretsFile.SECRET;
+import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
+import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.AtOnce;
-import io.raftkv.ctl.base.host.SecretsFile;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.host.ServiceEnvFile;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.ClusterSecret;
-import io.raftkv.ctl.service.credentials.Stage;
+import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -50,11 +50,11 @@ final class AccessRotateCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterAccess cluster = ClusterAccess.toChange(invocation);
+        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
-        SecretChange kind = new SecretChange(invocation);
+        SecretRotationOperation kind = new SecretRotationOperation(invocation);
         List<String> files =
-                AtOnce.each(cluster.ids(), node -> kind.fileOf(node).text());
+                Parallel.each(cluster.ids(), node -> kind.fileOf(node).text());
         int number = nextNumber(files);
         List<SecretRotationPhase> turns = Stream.of(SecretRotationPhase.values())
                 .filter(turn -> finish || turn != SecretRotationPhase.FORGET)
@@ -66,13 +66,14 @@ final class AccessRotateCommand extends CtlCommand {
         }
         for (SecretRotationPhase turn : turns) {
             if (turn == SecretRotationPhase.FORGET
-                    && cluster.protections().stream().noneMatch(node -> node.tokens() == Stage.OPEN)) {
-                Credentials.ensureAdministrator(invocation, cluster.ids().get(0));
+                    && cluster.protections().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
+                AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
             }
-            kind.carryOut(ClusterAccess.toChange(invocation), turn, number);
+            kind.carryOut(ClusterSecurity.toChange(invocation), turn, number);
         }
         String name = invocation.context().name();
-        Report report = Report.of("SecretRotated", new Rotated(name, finish)).name(name);
+        CommandReport report =
+                CommandReport.of("SecretRotated", new Rotated(name, finish)).name(name);
         if (finish) {
             report.line(name, " has a new secret; the old secret and its JWTs are no longer valid");
         } else {
@@ -90,12 +91,13 @@ final class AccessRotateCommand extends CtlCommand {
     }
 
     private static void requireSecretInFile(Invocation invocation, MemberSecurity member) {
-        if (member.config().value(SecretChange.KEY).isEmpty()) {
+        if (member.config().value(SecretRotationOperation.KEY).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED, member.id() + " has no JWT secret", "to create one: raftkvctl access enable");
         }
-        String origin = member.setting(SecretChange.KEY).orElseThrow().origin();
-        SecretsFile file = new SecretChange(invocation).fileOf(member.id());
+        String origin =
+                member.setting(SecretRotationOperation.KEY).orElseThrow().origin();
+        ServiceEnvFile file = new SecretRotationOperation(invocation).fileOf(member.id());
         if (!origin.equals(SECRET) || file.value(SECRET).isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -114,13 +116,13 @@ final class AccessRotateCommand extends CtlCommand {
     /** Of the secret that the files are on their way to, or else of the next one. */
     static int nextNumber(List<String> files) {
         int highest = files.stream()
-                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> SecretsFile.valueIn(text, name)))
+                .flatMap(text -> Stream.of(SECRET, SECOND_SECRET).map(name -> ServiceEnvFile.valueIn(text, name)))
                 .flatMap(Optional::stream)
-                .mapToInt(ClusterSecret::number)
+                .mapToInt(JwtSecret::number)
                 .max()
                 .orElse(0);
         List<String> withTwo = files.stream()
-                .filter(text -> SecretsFile.valueIn(text, SECOND_SECRET).isPresent())
+                .filter(text -> ServiceEnvFile.valueIn(text, SECOND_SECRET).isPresent())
                 .toList();
         if (withTwo.isEmpty()) {
             return highest + 1;
@@ -128,7 +130,7 @@ final class AccessRotateCommand extends CtlCommand {
         boolean ours = highest > 0
                 && withTwo.stream()
                         .allMatch(text -> SecretRotationPhase.USE.isMadeIn(text, highest)
-                                ? text.contains(SecretChange.SECOND_IS_OLD)
+                                ? text.contains(SecretRotationOperation.SECOND_IS_OLD)
                                 : SecretRotationPhase.ACCEPT.isMadeIn(text, highest));
         if (!ours) {
             throw new CtlException(
@@ -139,7 +141,7 @@ final class AccessRotateCommand extends CtlCommand {
         return highest;
     }
 
-    private Plan plan(Invocation invocation, ClusterAccess cluster, List<SecretRotationPhase> turns) {
+    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> turns) {
         return new Plan(
                 "Rotate the JWT secret of " + invocation.context().name(),
                 turns.stream()

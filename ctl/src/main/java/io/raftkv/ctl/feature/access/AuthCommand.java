@@ -16,7 +16,7 @@ public final class AuthCommand extends GroupCommand {
                 "This is an alias. See 'raftkvctl help access enable' for details."
             },
             footer = "raftkvctl auth enable --dry-run")
-    static final class Enable extends AccessCloseCommand {}
+    static final class Enable extends AccessEnableCommand {}
 
     @Command(
             name = "disable",
@@ -25,5 +25,5 @@ public final class AuthCommand extends GroupCommand {
                 "This is an alias. See 'raftkvctl help access disable' for details."
             },
             footer = "raftkvctl auth disable --dry-run")
-    static final class Disable extends AccessOpenCommand {}
+    static final class Disable extends AccessDisableCommand {}
 }

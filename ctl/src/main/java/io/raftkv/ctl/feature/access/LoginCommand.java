@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.BearerToken;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GlobalOptions;
@@ -43,7 +43,7 @@ public final class LoginCommand extends CtlCommand {
         WhoAmIResponse who = node == null
                 ? login.with(given(invocation))
                 : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
-        Report report = WhoAmICommand.report(invocation, who);
+        CommandReport report = WhoAmICommand.report(invocation, who);
         invocation.print(
                 who.isAnybody()
                         ? report.line("nothing was stored")

@@ -3,12 +3,12 @@ package io.raftkv.ctl.feature.access;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.util.Optional;
 
 record MemberSecurity(String id, AgentClient agent, ConfigResponse config) {
-    Protection protection() {
-        return Protection.of(config);
+    SecurityMode protection() {
+        return SecurityMode.of(config);
     }
 
     Optional<ReportedSetting> setting(String key) {

@@ -9,11 +9,11 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.ctl.service.rolling.NodeFile;
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,8 @@ final class RestartPlan {
     private RestartPlan() {}
 
     /** @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in one of the rounds */
-    static void requirePossible(Invocation invocation, ClusterAccess cluster, List<Round> rounds, Outfit outfit) {
+    static void requirePossible(
+            Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> rounds, HostCredentials outfit) {
         if (rounds.isEmpty()) {
             return;
         }
@@ -35,8 +36,8 @@ final class RestartPlan {
                     member.config().file());
             Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
             String text = new RemoteFile(host, file.path()).text();
-            Protection now = member.protection();
-            for (Round round : rounds) {
+            SecurityMode now = member.protection();
+            for (RolloutPhase round : rounds) {
                 List<ConfigEdit> edits = round.edits(member, now, outfit.certificatesOf(invocation, member.id()));
                 text = ConfigEdit.apply(member.id() + ": " + file.path(), text, edits);
                 now = round.after(now);
@@ -45,15 +46,15 @@ final class RestartPlan {
     }
 
     /** A line of a plan. */
-    static String step(ClusterAccess cluster, String words) {
+    static String step(ClusterSecurity cluster, String words) {
         return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")
                 + words;
     }
 
     /** @return false after a dry run */
-    static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterAccess cluster, Plan plan)
+    static boolean isPermitted(Invocation invocation, ChangeOptions change, ClusterSecurity cluster, Plan plan)
             throws IOException {
-        RollingChange rolling = RollingChange.plan(
+        RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
@@ -61,18 +62,18 @@ final class RestartPlan {
                 cluster.status(),
                 cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
-        consequences.addAll(rolling.consequences(StageChange.TRIAL));
+        consequences.addAll(rolling.consequences(SecurityStageOperation.TRIAL));
         if (!new Confirmation(invocation, change)
                 .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
             return false;
         }
-        ClusterAccess.storeContext(invocation);
+        ClusterSecurity.storeContext(invocation);
         return true;
     }
 
     /** Runs one round as a journaled operation, without printing the round's report. */
     static void carryOutRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
-        Operations operations = new Operations(invocation);
+        OperationRunner operations = new OperationRunner(invocation);
         operations.carryOut(kind, round, operations.store().freeId());
     }
 }

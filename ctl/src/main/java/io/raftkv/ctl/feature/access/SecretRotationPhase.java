@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.access;
 
-import static io.raftkv.ctl.base.host.SecretsFile.SECOND_SECRET;
-import static io.raftkv.ctl.base.host.SecretsFile.SECRET;
+import static io.raftkv.ctl.base.host.ServiceEnvFile.SECOND_SECRET;
+import static io.raftkv.ctl.base.host.ServiceEnvFile.SECRET;
 
-import io.raftkv.ctl.base.host.SecretsFile;
-import io.raftkv.ctl.service.credentials.ClusterSecret;
+import io.raftkv.ctl.base.host.ServiceEnvFile;
+import io.raftkv.ctl.service.credentials.JwtSecret;
 import java.util.Optional;
 
 /** Nodes that are one of these apart take each other's secret. */
@@ -29,11 +29,11 @@ enum SecretRotationPhase {
         return switch (this) {
             case ACCEPT -> used || has(text, SECOND_SECRET, number);
             case USE -> used;
-            case FORGET -> used && SecretsFile.valueIn(text, SECOND_SECRET).isEmpty();
+            case FORGET -> used && ServiceEnvFile.valueIn(text, SECOND_SECRET).isEmpty();
         };
     }
 
     private static boolean has(String text, String variable, int number) {
-        return SecretsFile.valueIn(text, variable).map(ClusterSecret::number).equals(Optional.of(number));
+        return ServiceEnvFile.valueIn(text, variable).map(JwtSecret::number).equals(Optional.of(number));
     }
 }

@@ -7,22 +7,22 @@ import io.raftkv.api.access.Grant;
 import io.raftkv.api.access.RotateTokenRequest;
 import io.raftkv.api.access.TokenChangeResponse;
 import io.raftkv.api.access.TokenSecret;
-import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.OptionValues;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenCreateCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRevokeCommand;
 import io.raftkv.ctl.feature.access.TokenCommand.TokenRotateCommand;
-import io.raftkv.ctl.service.credentials.Spread;
+import io.raftkv.ctl.service.credentials.TokenPropagation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ public final class TokenCommand extends GroupCommand {
     }
 
     /** A new secret, and where it goes. */
-    static final class NewSecret {
+    static final class SecretIssuer {
         @Option(
                 names = "--out",
                 paramLabel = "FILE",
@@ -75,7 +75,7 @@ public final class TokenCommand extends GroupCommand {
         private Path out;
 
         @Mixin
-        private Lifetime lifetime;
+        private TokenExpiryOption lifetime;
 
         @Mixin
         private ChangeOptions change;
@@ -102,9 +102,9 @@ public final class TokenCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             String secret = TokenSecret.random();
-            Spread spread;
-            try (SecretFile file = out == null ? null : SecretFile.prepare(out, secret)) {
-                spread = Spread.of(
+            TokenPropagation spread;
+            try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
+                spread = TokenPropagation.of(
                         invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
                 if (file != null) {
                     file.putInPlace();
@@ -112,7 +112,8 @@ public final class TokenCommand extends GroupCommand {
             }
             invocation.done(summary + "; " + spread.words());
             String shown = out == null ? secret : null;
-            Report report = Report.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
+            CommandReport report =
+                    CommandReport.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
             invocation.print(
                     (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
             return spread.conclude(invocation.output(), endsAnother);
@@ -154,7 +155,7 @@ public final class TokenCommand extends GroupCommand {
         private List<String> writable = List.of();
 
         @Mixin
-        private NewSecret secret;
+        private SecretIssuer secret;
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -166,7 +167,7 @@ public final class TokenCommand extends GroupCommand {
             if (secret.out != null && Files.exists(secret.out)) {
                 throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
             }
-            String rights = words(grants) + ", " + Lifetime.until(end);
+            String rights = words(grants) + ", " + TokenExpiryOption.until(end);
             Plan plan = new Plan(
                     "Create the token " + name + " in " + invocation.context().name(),
                     List.of("grant " + rights),
@@ -245,20 +246,21 @@ public final class TokenCommand extends GroupCommand {
         private String overlapText = "7d";
 
         @Mixin
-        private NewSecret secret;
+        private SecretIssuer secret;
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             checked(name);
             Long end = secret.lifetime.endMillis();
-            Duration overlap = GivenValue.parse("--overlap", () -> HumanDuration.parse(overlapText));
+            Duration overlap = OptionValues.parse("--overlap", () -> HumanDuration.parse(overlapText));
             String before = "the previous secret expires "
                     + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
             Plan plan = new Plan(
                     "Rotate the token " + name + " in " + invocation.context().name(),
-                    List.of("issue a new secret, valid " + Lifetime.until(end)),
+                    List.of("issue a new secret, valid " + TokenExpiryOption.until(end)),
                     List.of(before + "; any older secret expires immediately"));
-            String summary = "token " + name + " has a new secret, valid " + Lifetime.until(end) + "; " + before;
+            String summary =
+                    "token " + name + " has a new secret, valid " + TokenExpiryOption.until(end) + "; " + before;
             Function<String, TokenChangeResponse> request = hash ->
                     invocation.client().rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), end));
             return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
@@ -300,11 +302,11 @@ public final class TokenCommand extends GroupCommand {
             if (!new Confirmation(invocation, change).permits(plan)) {
                 return ExitCode.OK;
             }
-            Spread spread = Spread.of(
+            TokenPropagation spread = TokenPropagation.of(
                     invocation.context(),
                     invocation.client(),
                     () -> invocation.client().revokeToken(name, jwt));
-            invocation.print(Report.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
+            invocation.print(CommandReport.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
                     .line(what, " is revoked; ", spread.words())
                     .name(name));
             return spread.conclude(invocation.output(), true);

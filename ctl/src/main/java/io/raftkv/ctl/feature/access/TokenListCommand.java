@@ -5,15 +5,15 @@ import io.raftkv.api.access.JwtRevocation;
 import io.raftkv.api.access.StoredToken;
 import io.raftkv.api.access.TokensResponse;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.Spread;
+import io.raftkv.ctl.service.credentials.TokenPropagation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,8 +41,8 @@ final class TokenListCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         List<TokensResponse> answers =
                 new ArrayList<>(List.of(invocation.client().tokens(false)));
-        Map<String, Optional<AgentClient>> nodes = Spread.nodes(invocation.context(), invocation.client());
-        AtOnce.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
+        Map<String, Optional<AgentClient>> nodes = TokenPropagation.nodes(invocation.context(), invocation.client());
+        Parallel.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
                 .forEach(answer -> answer.ifPresent(answers::add));
         Tokens all = merged(answers);
         Table table = Table.withHeadings("NAME", "PERMISSIONS", "EXPIRES", "LAST USED", "CREATED BY");
@@ -53,16 +53,16 @@ final class TokenListCommand extends CtlCommand {
                     end(token),
                     token.lastUsedMs() == null
                             ? unused(token, all.usesKnownSinceMs())
-                            : Lifetime.shown(token.lastUsedMs()),
+                            : TokenExpiryOption.shown(token.lastUsedMs()),
                     token.createdBy());
         }
-        Report report = Report.of("TokenList", all).table(table, "there are no tokens");
+        CommandReport report = CommandReport.of("TokenList", all).table(table, "there are no tokens");
         all.revokedJwts()
                 .forEach(denial -> report.line(
                         "JWTs for ",
                         denial.name(),
                         " are revoked, unless issued after ",
-                        Lifetime.shown(denial.beforeMs())));
+                        TokenExpiryOption.shown(denial.beforeMs())));
         invocation.print(
                 report.names(all.tokens().stream().map(StoredToken::name).toList()));
         return ExitCode.OK;
@@ -96,12 +96,14 @@ final class TokenListCommand extends CtlCommand {
     }
 
     private static String unused(StoredToken token, long knownSinceMillis) {
-        return token.createdMs() >= knownSinceMillis ? "never" : "not since " + Lifetime.shown(knownSinceMillis);
+        return token.createdMs() >= knownSinceMillis
+                ? "never"
+                : "not since " + TokenExpiryOption.shown(knownSinceMillis);
     }
 
     private static Cell end(StoredToken token) {
         long left = token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
-        String shown = Lifetime.shown(token.expiresMs());
+        String shown = TokenExpiryOption.shown(token.expiresMs());
         if (left <= 0) {
             return Cell.of("expired " + shown, TextStyle.BAD);
         }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.access;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.WhoAmIResponse;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import picocli.CommandLine.Command;
@@ -22,9 +22,9 @@ public final class WhoAmICommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    static Report report(Invocation invocation, WhoAmIResponse who) {
+    static CommandReport report(Invocation invocation, WhoAmIResponse who) {
         String cluster = invocation.context().name();
-        Report report = Report.of("WhoAmI", who).name(who.name());
+        CommandReport report = CommandReport.of("WhoAmI", who).name(who.name());
         if (who.isAnybody()) {
             return report.line(cluster, " is unsecured: no token is required, and every client has full access");
         }
@@ -36,7 +36,7 @@ public final class WhoAmICommand extends CtlCommand {
                 ": ",
                 TokenCommand.words(who.grants()),
                 ", ",
-                Lifetime.until(who.expiresMs()));
+                TokenExpiryOption.until(who.expiresMs()));
         return who.superseded()
                 ? report.line("your token was rotated, and the secret that you are using expires soon")
                 : report;

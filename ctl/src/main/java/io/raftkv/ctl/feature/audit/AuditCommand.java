@@ -6,12 +6,12 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
-import io.raftkv.ctl.base.output.Stretch;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
+import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -56,7 +56,7 @@ public final class AuditCommand extends GroupCommand {
                 names = "--since",
                 paramLabel = "TIME",
                 defaultValue = WEEK,
-                description = "Show events since this time: " + Stretch.FORMS + " (default: 7d).")
+                description = "Show events since this time: " + TimeRange.FORMS + " (default: 7d).")
         private String since;
 
         @Option(names = "--until", paramLabel = "TIME", description = "Show only events before this time.")
@@ -77,9 +77,9 @@ public final class AuditCommand extends GroupCommand {
         private List<String> nodes;
 
         @ArgGroup
-        private Where where;
+        private SourceOptions where;
 
-        private static final class Where {
+        private static final class SourceOptions {
             @Option(names = "--local", description = "Show only events from your audit log on this machine.")
             private boolean local;
 
@@ -87,14 +87,14 @@ public final class AuditCommand extends GroupCommand {
             private boolean cluster;
         }
 
-        private record Listed(List<AuditRow> entries, boolean more, List<String> missing) {}
+        private record AuditListResult(List<AuditRow> entries, boolean more, List<String> missing) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
             }
-            Stretch stretch = stretch();
+            TimeRange stretch = stretch();
             List<AuditRow> local = where != null && where.cluster || nodes != null
                     ? List.of()
                     : AuditRow.ofCommands(
@@ -107,7 +107,7 @@ public final class AuditCommand extends GroupCommand {
                     where != null && where.local ? List.of() : AuditRow.ofAgents(agents(invocation, stretch, missing));
             List<AuditRow> all = AuditRow.merged(local, agents);
             List<AuditRow> rows = all.subList(0, Math.min(limit, all.size()));
-            invocation.print(Report.of("AuditList", new Listed(rows, all.size() > limit, missing))
+            invocation.print(CommandReport.of("AuditList", new AuditListResult(rows, all.size() > limit, missing))
                     .table(table(rows)));
             if (all.size() > limit) {
                 invocation.say("there are older events; to see more: --limit " + 2 * limit);
@@ -116,15 +116,15 @@ public final class AuditCommand extends GroupCommand {
         }
 
         /** Without --until it has no end, so that nothing is lost of a node whose clock is ahead. */
-        private Stretch stretch() {
+        private TimeRange stretch() {
             Instant now = Instant.now();
             ZoneId zone = ZoneId.systemDefault();
             return until == null
-                    ? new Stretch(Stretch.start(since, now, zone), Instant.MAX)
-                    : Stretch.parse(isGiven("--since") ? since : null, until, HumanDuration.parse(WEEK), now, zone);
+                    ? new TimeRange(TimeRange.start(since, now, zone), Instant.MAX)
+                    : TimeRange.parse(isGiven("--since") ? since : null, until, HumanDuration.parse(WEEK), now, zone);
         }
 
-        private List<AuditEntry> agents(Invocation invocation, Stretch stretch, List<String> missing) {
+        private List<AuditEntry> agents(Invocation invocation, TimeRange stretch, List<String> missing) {
             ClusterStatus status = invocation.survey().take();
             if (nodes != null) {
                 nodes.forEach(status::require);

@@ -5,9 +5,9 @@ import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -18,15 +18,15 @@ import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChains;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
-import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.IncomingBackup;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.StoredArchive;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -117,16 +117,16 @@ final class BackupCopyCommand extends CtlCommand {
         Repository from = RepositoryOption.open(invocation, here);
         requireSameKey(here, from, there, into);
         Output output = invocation.output();
-        List<CatalogueEntry> copied = new ArrayList<>();
-        List<CatalogueEntry> present = new ArrayList<>();
-        List<CatalogueEntry> wanted = wanted(from, invocation.pinnedCluster());
+        List<CatalogEntry> copied = new ArrayList<>();
+        List<CatalogEntry> present = new ArrayList<>();
+        List<CatalogEntry> wanted = wanted(from, invocation.pinnedCluster());
         try (RepositoryLock adding = into.lockToAdd("backup copy", Optional.empty(), output::remark);
                 StepProgress progress = new StepProgress(output)) {
             into.renewMarker(output::warn);
             into.sweep(adding);
             Set<String> known =
-                    into.present().stream().map(CatalogueEntry::sha256).collect(Collectors.toSet());
-            for (CatalogueEntry entry : wanted) {
+                    into.present().stream().map(CatalogEntry::sha256).collect(Collectors.toSet());
+            for (CatalogEntry entry : wanted) {
                 if (known.contains(entry.sha256())) {
                     present.add(entry);
                 } else {
@@ -139,14 +139,14 @@ final class BackupCopyCommand extends CtlCommand {
             }
         }
         output.print(report(here, there, copied, present));
-        return wanted.stream().map(CatalogueEntry::clusterId).collect(Collectors.toSet());
+        return wanted.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
     }
 
     /**
      * Keeps deletions out until the archive is open; what is open can be read to its end. So a copy that takes hours does
      * not keep the next run of a schedule from pruning.
      */
-    private static InputStream open(Repository from, CatalogueEntry entry, Output output) throws IOException {
+    private static InputStream open(Repository from, CatalogEntry entry, Output output) throws IOException {
         try (RepositoryLock ignored = from.lockShared("backup copy", output::remark)) {
             return Files.newInputStream(from.file(entry));
         }
@@ -167,19 +167,19 @@ final class BackupCopyCommand extends CtlCommand {
                         System.currentTimeMillis(),
                         code.value(),
                         null,
-                        failure.map(ProblemWords::of).orElse(null)));
+                        failure.map(ErrorMessages::of).orElse(null)));
             } catch (IOException | RuntimeException e) {
                 failure.ifPresent(problem -> problem.addSuppressed(e));
             }
         }
         metrics.leave(invocation.output(), directory -> {
-            FreshnessFile file = FreshnessFile.ofBackups(
+            BackupMetricsFile file = BackupMetricsFile.ofBackups(
                     new LocalDisk(), directory, invocation.context().name(), RepositoryOption.owner(invocation, there));
             if (failure.isPresent()) {
                 file.failed(BackupMetricKind.COPY, code.value());
                 return;
             }
-            List<CatalogueEntry> entries = into.catalogue().entries().stream()
+            List<CatalogEntry> entries = into.catalogue().entries().stream()
                     .filter(entry -> clusters.contains(entry.clusterId()))
                     .toList();
             file.succeeded(BackupMetricKind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
@@ -203,14 +203,14 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     /** Oldest first, so that each finds there what it continues. */
-    private List<CatalogueEntry> wanted(Repository from, Optional<String> cluster) throws IOException {
-        Map<String, List<CatalogueEntry>> clusters = from.present().stream()
+    private List<CatalogEntry> wanted(Repository from, Optional<String> cluster) throws IOException {
+        Map<String, List<CatalogEntry>> clusters = from.present().stream()
                 .filter(entry -> cluster.isEmpty() || cluster.get().equals(entry.clusterId()))
-                .collect(Collectors.groupingBy(CatalogueEntry::clusterId, TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(CatalogEntry::clusterId, TreeMap::new, Collectors.toList()));
         if (all) {
             return clusters.values().stream().flatMap(List::stream).toList();
         }
-        List<CatalogueEntry> wanted = id.equals(Repository.LATEST)
+        List<CatalogEntry> wanted = id.equals(Repository.LATEST)
                 ? clusters.values().stream()
                         .flatMap(entries -> BackupChains.of(entries).newestSound().stream())
                         .flatMap(chain -> chain.archives().stream())
@@ -229,7 +229,7 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     private static void copy(
-            InputStream bytes, CatalogueEntry entry, Repository into, RepositoryLock lock, StepProgress progress)
+            InputStream bytes, CatalogEntry entry, Repository into, RepositoryLock lock, StepProgress progress)
             throws IOException {
         try (IncomingBackup incoming = into.beginCopy(lock, entry)) {
             Path target = incoming.file();
@@ -266,11 +266,11 @@ final class BackupCopyCommand extends CtlCommand {
         }
     }
 
-    private static Report report(
-            NamedRepository here, NamedRepository there, List<CatalogueEntry> copied, List<CatalogueEntry> present) {
-        long bytes = copied.stream().mapToLong(CatalogueEntry::sizeBytes).sum();
-        Report report =
-                Report.of("BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
+    private static CommandReport report(
+            NamedRepository here, NamedRepository there, List<CatalogEntry> copied, List<CatalogEntry> present) {
+        long bytes = copied.stream().mapToLong(CatalogEntry::sizeBytes).sum();
+        CommandReport report = CommandReport.of(
+                "BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
         copied.forEach(entry -> report.line(
                         Cell.of("✓ ", TextStyle.GOOD), entry.id(), " copied to ", there.name(), " and verified")
                 .name(entry.id()));
@@ -280,7 +280,7 @@ final class BackupCopyCommand extends CtlCommand {
         return report;
     }
 
-    private static List<String> ids(List<CatalogueEntry> entries) {
-        return entries.stream().map(CatalogueEntry::id).toList();
+    private static List<String> ids(List<CatalogEntry> entries) {
+        return entries.stream().map(CatalogEntry::id).toList();
     }
 }

@@ -3,16 +3,16 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.BackupTransferOptions;
 import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.ClusterSurvey;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.context.Context;
-import io.raftkv.ctl.base.context.HomePath;
 import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -23,12 +23,12 @@ import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
-import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ public final class BackupCreateCommand extends CtlCommand {
     private IncrementalOptions incremental;
 
     @Mixin
-    private StoppedSource stopped;
+    private OfflineOptions stopped;
 
     @Mixin
     private RepositoryOption repository;
@@ -129,14 +129,14 @@ public final class BackupCreateCommand extends CtlCommand {
             code = make(invocation, destination);
         } catch (IOException | RuntimeException e) {
             writeDown(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
-            if (noOverlap && e instanceof CtlException refusal && ScheduleAccess.isRefused(invocation, refusal)) {
+            if (noOverlap && e instanceof CtlException refusal && ScheduleCredentials.isRefused(invocation, refusal)) {
                 throw new ScheduleAccessDeniedException(refusal);
             }
             throw e;
         }
         writeDown(invocation, destination, code, Optional.empty(), startedNanos);
         if (noOverlap && !stopped.isGiven()) {
-            ScheduleAccess.warnOfLogin(invocation);
+            ScheduleCredentials.warnOfLogin(invocation);
         }
         return code;
     }
@@ -149,13 +149,13 @@ public final class BackupCreateCommand extends CtlCommand {
             Optional<Exception> failure,
             long startedNanos) {
         try {
-            destination.ended(code, failure.map(ProblemWords::of));
+            destination.ended(code, failure.map(ErrorMessages::of));
         } catch (IOException | RuntimeException e) {
             // What prevents the backup often prevents this record too: that should be one message, not two.
             failure.ifPresentOrElse(
                     problem -> problem.addSuppressed(e),
                     () -> invocation.warn(
-                            "the result of this run was not recorded in the repository: " + ProblemWords.of(e)));
+                            "the result of this run was not recorded in the repository: " + ErrorMessages.of(e)));
         }
         long tookMillis = (System.nanoTime() - startedNanos) / 1_000_000;
         metrics.leave(
@@ -169,7 +169,7 @@ public final class BackupCreateCommand extends CtlCommand {
             }
         } catch (IOException | RuntimeException e) {
             invocation.warn("the backup metrics will not include this backup until the next scheduled run: "
-                    + ProblemWords.of(e));
+                    + ErrorMessages.of(e));
         }
     }
 
@@ -190,7 +190,7 @@ public final class BackupCreateCommand extends CtlCommand {
 
     /** The cluster as soon as it has a usable node; when time runs out, the cluster as it is. */
     private ClusterStatus awaitSource(Invocation invocation) {
-        ClusterSurvey survey = invocation.survey();
+        ClusterProbe survey = invocation.survey();
         Deadline deadline = Deadline.in(SOURCE_WITHIN);
         ClusterStatus status = survey.take();
         while (node == null && !stale && !SourceNode.isAnyIn(status) && !deadline.isOver()) {
@@ -225,7 +225,7 @@ public final class BackupCreateCommand extends CtlCommand {
         if (!(destination.replaces() ? confirmation.permits(plan, null) : confirmation.permitsUnasked(plan))) {
             return ExitCode.OK;
         }
-        Report report;
+        CommandReport report;
         try (StepProgress progress = new StepProgress(invocation.output());
                 InterruptHook ignored = InterruptHook.tell(
                         invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
@@ -260,7 +260,7 @@ public final class BackupCreateCommand extends CtlCommand {
 
     /** @throws CtlException if it means something else than a file, or than a directory that exists */
     private static Path file(Invocation invocation, String given) {
-        Path path = HomePath.of(given);
+        Path path = TildeExpander.of(given);
         boolean repository =
                 RepositoryOption.isElsewhere(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
                         || !Files.exists(path)
@@ -293,7 +293,7 @@ public final class BackupCreateCommand extends CtlCommand {
                 BackupMetricKind asked = incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
                 metrics.leave(
                         invocation.output(),
-                        into -> FreshnessFile.ofBackups(
+                        into -> BackupMetricsFile.ofBackups(
                                         new LocalDisk(),
                                         into,
                                         invocation.context().name(),
@@ -340,7 +340,7 @@ public final class BackupCreateCommand extends CtlCommand {
             Context context, SourceNode source, BackupDestination destination, Optional<IncrementalRequest> continuing)
             throws IOException {
         List<String> consequences = new ArrayList<>();
-        Optional<CatalogueEntry> parent = Optional.empty();
+        Optional<CatalogEntry> parent = Optional.empty();
         if (continuing.isPresent()) {
             ParentBackupSelection choice = destination.parent(continuing.get());
             parent = choice.parent();
@@ -368,7 +368,7 @@ public final class BackupCreateCommand extends CtlCommand {
     }
 
     /** A backup of a node that does not run. */
-    static final class StoppedSource {
+    static final class OfflineOptions {
         @Option(
                 names = "--offline",
                 arity = "0..1",

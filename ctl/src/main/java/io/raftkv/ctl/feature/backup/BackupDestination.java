@@ -1,8 +1,8 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import java.io.IOException;
@@ -28,7 +28,7 @@ interface BackupDestination {
      * @param continuing when it may be an incremental one
      * @param node that it came from, known once it has come
      */
-    Report make(
+    CommandReport make(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException;
 

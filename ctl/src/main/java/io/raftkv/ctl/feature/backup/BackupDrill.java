@@ -11,9 +11,9 @@ import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.ClusterTag;
 import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.base.host.HostException;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.backup.TemporaryPlace;
+import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.ThrowawayAgent;
 import io.raftkv.ctl.service.backup.UnrestorableException;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 public final class BackupDrill {
     private final Path program;
-    private final OfflineAgent files;
+    private final OfflineAgentRunner files;
     private final Duration patience;
     private final DrillSampling sampling;
     private final Optional<AgentClient> live;
@@ -45,7 +45,11 @@ public final class BackupDrill {
      * @param live the cluster that the backup is of, as far as there is one to compare with
      */
     public BackupDrill(
-            Path program, OfflineAgent files, Duration patience, DrillSampling sampling, Optional<AgentClient> live) {
+            Path program,
+            OfflineAgentRunner files,
+            Duration patience,
+            DrillSampling sampling,
+            Optional<AgentClient> live) {
         this.program = program;
         this.files = files.throwaway();
         this.patience = patience;
@@ -58,7 +62,7 @@ public final class BackupDrill {
      * @param readMillis how long it took to verify and to unpack it
      * @throws UnrestorableException if what came back is not what the backup should hold
      */
-    public DrillResult prove(RestorePoint point, long readMillis, TemporaryPlace place)
+    public DrillResult prove(RestorePoint point, long readMillis, TemporaryRestoreDirectory place)
             throws IOException, UnrestorableException {
         String clusterId = point.clusterId().toString();
         StopWatch watch = new StopWatch();
@@ -85,7 +89,7 @@ public final class BackupDrill {
         }
     }
 
-    private RestoredState proven(RestorePoint point, TemporaryPlace place) throws UnrestorableException {
+    private RestoredState proven(RestorePoint point, TemporaryRestoreDirectory place) throws UnrestorableException {
         RestoredState restored = hashed(place, point.last().index(), sampling.size());
         // Archives of format 1 and of plain tar only know the state at their snapshot.
         ArchivedState known = point.state().orElse(ArchivedState.of(point.snapshot()));
@@ -102,7 +106,8 @@ public final class BackupDrill {
     }
 
     /** By a full scan of every key. */
-    private RestoredState hashed(TemporaryPlace place, long index, int sampleSize) throws UnrestorableException {
+    private RestoredState hashed(TemporaryRestoreDirectory place, long index, int sampleSize)
+            throws UnrestorableException {
         StringBuilder answer = new StringBuilder();
         List<String> arguments = new ArrayList<>(List.of("hash", "-o", "json", "--at-index=" + index));
         arguments.addAll(List.of("--sample=" + sampleSize, "--seed=" + sampling.seed()));

@@ -4,17 +4,17 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupInvalidException;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.base.client.AgentClient;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -25,11 +25,11 @@ import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
-import io.raftkv.ctl.service.backup.TemporaryPlace;
+import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.ctl.service.backup.UnrestorableException;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,7 +105,7 @@ final class BackupDrillCommand extends CtlCommand {
         }
         Path program = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
-        DrillSubject subject = subject(invocation);
+        DrillTarget subject = subject(invocation);
         if (!new Confirmation(invocation, change).permitsUnasked(plan(subject, directory))) {
             return ExitCode.OK;
         }
@@ -128,7 +128,7 @@ final class BackupDrillCommand extends CtlCommand {
     }
 
     /** The only place that records whether this backup can be restored: other failures say nothing about that. */
-    private DrillResult result(Invocation invocation, DrillSubject subject, Path program, Path directory)
+    private DrillResult result(Invocation invocation, DrillTarget subject, Path program, Path directory)
             throws IOException {
         Output output = invocation.output();
         try {
@@ -154,39 +154,39 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    private interface Record {
+    private interface CatalogUpdate {
         void write() throws IOException;
     }
 
     /** The user must hear that the backup is bad, even if that cannot be recorded. */
-    private static void writeDown(Record failure, Output output) {
+    private static void writeDown(CatalogUpdate failure, Output output) {
         try {
             failure.write();
         } catch (IOException | RuntimeException e) {
-            output.warn("this failure was not recorded in the catalog: " + ProblemWords.of(e));
+            output.warn("this failure was not recorded in the catalog: " + ErrorMessages.of(e));
         }
     }
 
-    private DrillResult drill(Invocation invocation, DrillSubject subject, Path program, Path directory)
+    private DrillResult drill(Invocation invocation, DrillTarget subject, Path program, Path directory)
             throws IOException, UnrestorableException {
         Output output = invocation.output();
-        OfflineAgent files = new OfflineAgent(invocation.hosts().thisMachine(), program.toString(), false);
+        OfflineAgentRunner files = new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
         DrillSampling sampling = new DrillSampling(
                 sampleSize, seed == null ? ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE) : seed);
         BackupDrill drill = new BackupDrill(
                 program, files, invocation.givenTimeout().orElse(READY_WITHIN), sampling, live(invocation));
-        TemporaryPlace.requireRoom(directory, subject.contentBytes());
+        TemporaryRestoreDirectory.requireRoom(directory, subject.contentBytes());
         StopWatch watch = new StopWatch();
         try (InterruptHook ignored = InterruptHook.tell(
                         output, () -> "interrupted: the backup is unchanged, and the restored data is being removed");
-                TemporaryPlace place = TemporaryPlace.claim(
+                TemporaryRestoreDirectory place = TemporaryRestoreDirectory.claim(
                         directory,
                         left -> output.remark("removed the files of an earlier drill that was killed: " + left));
                 StepProgress progress = new StepProgress(output)) {
             RestorePoint point;
             try (var kept = subject.kept(output)) {
                 point = subject.verified(place.watched(progress.step("verify")));
-                TemporaryPlace.requireRoom(directory, point.sizeBytes());
+                TemporaryRestoreDirectory.requireRoom(directory, point.sizeBytes());
                 place.unpack(point, subject.key(), progress.step("unpack"));
             }
             progress.close();
@@ -201,17 +201,17 @@ final class BackupDrillCommand extends CtlCommand {
         return Optional.of(invocation.client().withTimeout(LIVE_ANSWER_MAX));
     }
 
-    private DrillSubject subject(Invocation invocation) throws IOException {
+    private DrillTarget subject(Invocation invocation) throws IOException {
         boolean inRepository =
                 what == null || what.equals(Repository.LATEST) || BackupId.isMeantBy(what) || repository.isGiven();
         if (!inRepository) {
-            Path archive = HomePath.of(what);
+            Path archive = TildeExpander.of(what);
             Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
             keyFile.requireEncrypted(configured, List.of(archive));
-            return DrillSubject.file(archive, keyFile.key(invocation, configured));
+            return DrillTarget.file(archive, keyFile.key(invocation, configured));
         }
         var location = repository.location(invocation);
-        DrillSubject subject = DrillSubject.catalogued(
+        DrillTarget subject = DrillTarget.catalogued(
                 RepositoryOption.open(invocation, location),
                 RepositoryOption.owner(invocation, location),
                 what == null ? Repository.LATEST : what,
@@ -222,7 +222,7 @@ final class BackupDrillCommand extends CtlCommand {
         return subject;
     }
 
-    private Plan plan(DrillSubject subject, Path directory) {
+    private Plan plan(DrillTarget subject, Path directory) {
         return new Plan(
                 "Test backup " + subject.name(),
                 List.of(
@@ -242,9 +242,9 @@ final class BackupDrillCommand extends CtlCommand {
         private record Drilled(String backup, DrillResult result) {}
 
         /** @param backup its id, or its path */
-        static Report of(String backup, DrillResult result) {
+        static CommandReport of(String backup, DrillResult result) {
             DrillTimings times = result.times();
-            return Report.of("BackupDrilled", new Drilled(backup, result))
+            return CommandReport.of("BackupDrilled", new Drilled(backup, result))
                     .line(
                             Cell.of("✓ ", TextStyle.GOOD),
                             backup,

@@ -5,7 +5,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.Catalog;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CorruptCatalogException;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class BackupListCommand extends CtlCommand {
         for (CorruptCatalogException damaged : catalogue.damaged()) {
             invocation.warn(damaged.getMessage() + "; raftkvctl repo check --rebuild");
         }
-        List<CatalogueEntry> newestFirst = new ArrayList<>(catalogue.entries());
+        List<CatalogEntry> newestFirst = new ArrayList<>(catalogue.entries());
         Collections.reverse(newestFirst);
         Map<String, String> flaws = opened.flaws();
         invocation.print(BackupListReport.of(opened.location(), newestFirst, flaws, Instant.now()));

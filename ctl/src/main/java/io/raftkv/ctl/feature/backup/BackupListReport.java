@@ -2,14 +2,14 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.service.repository.BackupChains;
 import io.raftkv.ctl.service.repository.BackupCheckResult;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,10 +22,10 @@ final class BackupListReport {
     private BackupListReport() {}
 
     /** @param broken why a backup cannot be restored, by its id */
-    private record Backups(String repository, List<CatalogueEntry> backups, Map<String, String> broken) {}
+    private record Backups(String repository, List<CatalogEntry> backups, Map<String, String> broken) {}
 
     /** Newest first: that is the one people look for. */
-    static Report of(String repository, List<CatalogueEntry> newestFirst, Map<String, String> flaws, Instant now) {
+    static CommandReport of(String repository, List<CatalogEntry> newestFirst, Map<String, String> flaws, Instant now) {
         BackupChains chains = BackupChains.of(newestFirst);
         Table table = Table.of(
                 Column.left("ID"),
@@ -40,7 +40,7 @@ final class BackupListReport {
                 Column.left("KEY").wide(),
                 Column.left("CLUSTER").wide(),
                 Column.left("CREATED BY").wide());
-        for (CatalogueEntry entry : newestFirst) {
+        for (CatalogEntry entry : newestFirst) {
             table.row(
                     entry.id(),
                     kind(entry, chains, flaws.containsKey(entry.id())),
@@ -60,13 +60,13 @@ final class BackupListReport {
                     entry.clusterId(),
                     entry.createdBy());
         }
-        return Report.of("Backups", new Backups(repository, newestFirst, flaws))
+        return CommandReport.of("Backups", new Backups(repository, newestFirst, flaws))
                 .table(table, repository + " has no backups yet")
-                .names(newestFirst.stream().map(CatalogueEntry::id).toList());
+                .names(newestFirst.stream().map(CatalogEntry::id).toList());
     }
 
     /** Whether it is a full backup, or its number in the chain after one. */
-    private static Cell kind(CatalogueEntry entry, BackupChains chains, boolean broken) {
+    private static Cell kind(CatalogEntry entry, BackupChains chains, boolean broken) {
         String kind = entry.parent() == null ? "full" : "incr";
         if (broken) {
             return Cell.of(kind + " BROKEN", TextStyle.BAD);
@@ -96,7 +96,7 @@ final class BackupListReport {
                 : Cell.of("FAILED", TextStyle.BAD);
     }
 
-    static Report of(CatalogueEntry entry, Report report) {
+    static CommandReport of(CatalogEntry entry, CommandReport report) {
         report.line("backup      ", entry.id(), "  ", entry.archive())
                 .line("cluster     ", entry.clusterId(), "  epoch ", entry.epoch())
                 .line("restores    ", BackupReport.words(entry))

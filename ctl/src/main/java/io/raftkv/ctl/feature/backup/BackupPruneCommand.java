@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -11,9 +11,9 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.BackupPruner;
 import io.raftkv.ctl.service.repository.BackupRetentionPolicy;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
-import io.raftkv.ctl.service.repository.Prune;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RetentionDecision;
@@ -54,9 +54,9 @@ final class BackupPruneCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Fate(String id, boolean kept, List<String> reasons) {}
+    private record PruneDecision(String id, boolean kept, List<String> reasons) {}
 
-    private record Pruned(String repository, boolean dryRun, List<Fate> decisions, List<String> deleted) {}
+    private record Pruned(String repository, boolean dryRun, List<PruneDecision> decisions, List<String> deleted) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -64,7 +64,7 @@ final class BackupPruneCommand extends CtlCommand {
         Repository opened = repository.open(invocation);
         Set<String> clusters = keep.clusters(invocation, opened, change.yes() && !change.dryRun());
         try (RepositoryLock lock = lock(invocation, opened)) {
-            Prune prune = new Prune(opened, lock, Clock.systemUTC());
+            BackupPruner prune = new BackupPruner(opened, lock, Clock.systemUTC());
             List<RetentionDecision> decisions = prune.decide(policy, clusters);
             List<String> deleted = new ArrayList<>();
             if (change.dryRun()) {
@@ -99,19 +99,19 @@ final class BackupPruneCommand extends CtlCommand {
                         + decisions.stream().filter(RetentionDecision::kept).count()));
     }
 
-    private Report report(Repository opened, List<RetentionDecision> decisions, List<String> deleted) {
+    private CommandReport report(Repository opened, List<RetentionDecision> decisions, List<String> deleted) {
         Table table = Table.withHeadings("ID", "DECISION", "REASON");
         for (RetentionDecision decision : decisions) {
-            CatalogueEntry entry = decision.entry();
+            CatalogEntry entry = decision.entry();
             table.row(
                     entry.id(),
                     decision.kept() ? Cell.of("keep", TextStyle.GOOD) : Cell.of("delete", TextStyle.WARNING),
                     String.join(", ", decision.reasons()));
         }
-        List<Fate> fates = decisions.stream()
-                .map(decision -> new Fate(decision.entry().id(), decision.kept(), decision.reasons()))
+        List<PruneDecision> fates = decisions.stream()
+                .map(decision -> new PruneDecision(decision.entry().id(), decision.kept(), decision.reasons()))
                 .toList();
-        return Report.of("BackupsPruned", new Pruned(opened.location(), change.dryRun(), fates, deleted))
+        return CommandReport.of("BackupsPruned", new Pruned(opened.location(), change.dryRun(), fates, deleted))
                 .table(table)
                 .names(deleted);
     }

@@ -3,10 +3,10 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +41,7 @@ final class BackupReport {
             List<String> warnings) {}
 
     /** @param archive the name that it got */
-    static Report created(Path archive, BackupResult result, String node) {
+    static CommandReport created(Path archive, BackupResult result, String node) {
         VerifiedBackup verified = result.verified();
         String file = archive.toString();
         Created created = new Created(
@@ -51,7 +51,7 @@ final class BackupReport {
                 result.created().sizeBytes(),
                 result.created().sha256(),
                 true);
-        return Report.of("BackupCreated", created)
+        return CommandReport.of("BackupCreated", created)
                 .line(
                         Cell.of("✓ ", TextStyle.GOOD),
                         file,
@@ -63,10 +63,10 @@ final class BackupReport {
                 .name(file);
     }
 
-    private record Catalogued(String id, String file, String node, CatalogueEntry entry) {}
+    private record Cataloged(String id, String file, String node, CatalogEntry entry) {}
 
-    static Report catalogued(CatalogueEntry entry, String node, String file) {
-        return Report.of("BackupCreated", new Catalogued(entry.id(), file, node, entry))
+    static CommandReport catalogued(CatalogEntry entry, String node, String file) {
+        return CommandReport.of("BackupCreated", new Cataloged(entry.id(), file, node, entry))
                 .line(
                         Cell.of("✓ ", TextStyle.GOOD),
                         entry.id(),
@@ -79,7 +79,7 @@ final class BackupReport {
                 .name(entry.id());
     }
 
-    static String words(CatalogueEntry entry) {
+    static String words(CatalogEntry entry) {
         return words(entry.keyCount(), entry.knownAt(), entry.last().index());
     }
 
@@ -89,9 +89,9 @@ final class BackupReport {
                 + (logEntries == 0 ? "" : ", then " + logEntries + " log entries");
     }
 
-    static Report verified(VerifiedBackup verified) {
+    static CommandReport verified(VerifiedBackup verified) {
         Contents contents = contents(verified);
-        Report report = Report.of("BackupVerified", contents)
+        CommandReport report = CommandReport.of("BackupVerified", contents)
                 .line(Cell.of("✓ ", TextStyle.GOOD), verified.archive(), "  archive is intact")
                 .line("cluster     ", contents.clusterId(), "  epoch ", contents.epoch())
                 .line("restores    ", words(verified))

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -10,8 +10,8 @@ import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleRemoveCommand;
 import io.raftkv.ctl.feature.backup.BackupScheduleCommand.BackupScheduleShowCommand;
-import io.raftkv.ctl.service.repository.FileOwner;
-import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledSchedules;
 import io.raftkv.ctl.service.schedule.ScheduleFiles;
@@ -48,11 +48,11 @@ final class BackupScheduleCommand extends GroupCommand {
         @Mixin
         private ScheduleOptions schedule;
 
-        private record Shown(Map<String, String> files) {}
+        private record ScheduleContents(Map<String, String> files) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            FileOwner owner = schedule.owner(invocation);
+            RepositoryIdentity owner = schedule.owner(invocation);
             InstalledSchedules installed = schedule.installed();
             List<String> names = installed.of(owner).stream()
                     .flatMap(known -> installed.files(known).stream())
@@ -67,7 +67,8 @@ final class BackupScheduleCommand extends GroupCommand {
             if (files.isEmpty()) {
                 throw schedule.none("show", owner);
             }
-            Report report = Report.of("BackupSchedule", new Shown(files)).names(List.copyOf(files.keySet()));
+            CommandReport report = CommandReport.of("BackupSchedule", new ScheduleContents(files))
+                    .names(List.copyOf(files.keySet()));
             files.forEach((file, content) -> {
                 report.line("# ", file);
                 content.lines().forEach(report::line);
@@ -100,7 +101,7 @@ final class BackupScheduleCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            FileOwner owner = schedule.owner(invocation);
+            RepositoryIdentity owner = schedule.owner(invocation);
             Path directory = schedule.directory();
             List<BackupSchedule> installed = schedule.installed().of(owner);
             List<String> names = installed.stream()
@@ -135,7 +136,7 @@ final class BackupScheduleCommand extends GroupCommand {
             List<String> removed = new ArrayList<>();
             // Without runs, the figures that they left would grow old, and an alarm would ring for ever.
             for (Path metrics : schedule.installed().metricsOf(owner)) {
-                removed.addAll(FreshnessFile.remove(new LocalDisk(), metrics, owner));
+                removed.addAll(BackupMetricsFile.remove(new LocalDisk(), metrics, owner));
             }
             // While the files still name it: a removal that is interrupted can be repeated.
             boolean ended = token.isEmpty() || token.get().end(invocation, cluster.orElseThrow());
@@ -146,8 +147,8 @@ final class BackupScheduleCommand extends GroupCommand {
                     Files.deleteIfExists(STAMPS.resolve("stamp-" + each.timer()));
                 }
             }
-            Report report =
-                    Report.of("BackupScheduleRemoved", new Removed(removed)).names(removed);
+            CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(removed))
+                    .names(removed);
             removed.forEach(file -> report.line("removed ", file));
             invocation.print(report);
             return ended ? ExitCode.OK : ExitCode.PARTIAL;

@@ -5,15 +5,15 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.host.CommandOutcome;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledSchedules;
 import io.raftkv.ctl.service.schedule.ScheduleFiles;
@@ -102,7 +102,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private RetentionOptions keep;
 
     @Mixin
-    private ScheduledCopies copies;
+    private CopyToOption copies;
 
     @Mixin
     private ChangeOptions change;
@@ -112,16 +112,16 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (!schedule.isForThisMachine()) { // a package holds no secret, and its cluster may be out of reach
-            return install(invocation, ScheduleAccess.AS_GIVEN);
+            return install(invocation, ScheduleCredentials.AS_GIVEN);
         }
-        FileOwner owner = schedule.owner(invocation);
+        RepositoryIdentity owner = schedule.owner(invocation);
         InstalledSchedules installed = schedule.installed();
         ScheduleToken token = ScheduleToken.installed(installed, owner)
                 .orElse(ScheduleToken.of(invocation, installed.nameFor(owner), schedule.cron()));
-        return install(invocation, ScheduleAccess.choose(invocation, token));
+        return install(invocation, ScheduleCredentials.choose(invocation, token));
     }
 
-    private ExitCode install(Invocation invocation, ScheduleAccess access) throws IOException {
+    private ExitCode install(Invocation invocation, ScheduleCredentials access) throws IOException {
         List<BackupSchedule> planned = planned(invocation, access);
         Map<String, String> files = new TreeMap<>();
         try {
@@ -152,7 +152,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 schedule.cron() ? planned.get(0).crontab() : planned.get(0).service();
         requireOwn(directory.resolve(name), files.get(name));
         String cluster = BackupSchedule.clusterIn(files.get(name)).orElseThrow();
-        FileOwner owner = schedule.owner(invocation);
+        RepositoryIdentity owner = schedule.owner(invocation);
         Optional<ScheduleToken> before = ScheduleToken.installed(schedule.installed(), owner);
         if (schedule.isForThisMachine()) {
             tryOut(invocation, planned.get(0), access);
@@ -166,7 +166,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
             ScheduleToken token = access.own().get();
             Optional<String> refusal = access.isNew() ? token.make(invocation.client()) : Optional.empty();
             if (refusal.isPresent()) {
-                return install(invocation, ScheduleAccess.without(refusal.get(), false));
+                return install(invocation, ScheduleCredentials.without(refusal.get(), false));
             }
             handOver(invocation, token, planned.get(0), cluster);
         }
@@ -184,7 +184,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                             invocation.warn("there is another schedule for the same repository, so each backup runs"
                                     + " twice; to remove the other schedule: " + command));
         }
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                         "BackupScheduleInstalled", new Installed(planned.get(0).name(), written, when))
                 .names(written);
         written.forEach(file -> report.line("wrote ", file));
@@ -203,15 +203,15 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         return unused && !before.get().end(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    private ScheduleTrial trial(Invocation invocation) {
-        return new ScheduleTrial(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
+    private SchedulePreflight trial(Invocation invocation) {
+        return new SchedulePreflight(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
     }
 
     /** Changes nothing, so a token of its own is not there yet, or not for its user. */
-    private void tryOut(Invocation invocation, BackupSchedule backups, ScheduleAccess access) {
+    private void tryOut(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
         requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
         requireDirectory("--drill-dir", drill.directory, "every drill would fail");
-        ScheduleTrial trial = trial(invocation);
+        SchedulePreflight trial = trial(invocation);
         if (access.own().isPresent()) {
             trial.runWithoutToken(backups.commands().get(0));
         } else {
@@ -230,7 +230,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     /** Gives the token to the user of the schedule, and tries it. If that fails, no token is left without a schedule. */
     private void handOver(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
             throws IOException {
-        ScheduleTrial trial = trial(invocation);
+        SchedulePreflight trial = trial(invocation);
         String before = Files.getOwner(token.file()).getName();
         try {
             token.handTo(trial.user());
@@ -305,10 +305,10 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         return file;
     }
 
-    private List<BackupSchedule> planned(Invocation invocation, ScheduleAccess access) throws IOException {
+    private List<BackupSchedule> planned(Invocation invocation, ScheduleCredentials access) throws IOException {
         NamedRepository location = schedule.repository().location(invocation);
         String path = RepositoryOption.lasting(invocation, location.address()).text();
-        LastingOptions lasting = LastingOptions.of(invocation, access.own());
+        ScheduleConnectionOptions lasting = ScheduleConnectionOptions.of(invocation, access.own());
         List<String> metrics = metricsDirectory == null
                 ? List.of()
                 : List.of(
@@ -329,7 +329,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         if (keep.isGiven()) {
             commands.add(keep.command(invocation, program.toString(), lasting.cluster(), location));
         }
-        Optional<FileOwner> second = copies.owner(invocation, location);
+        Optional<RepositoryIdentity> second = copies.owner(invocation, location);
         List<List<String>> copying = second.isEmpty()
                 ? List.of()
                 : copies.commands(invocation, program.toString(), lasting.cluster(), path, second.get(), keep, metrics);
@@ -338,7 +338,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         }
         // Where clocks go forward at night, the times before four do not exist on that day.
         String when = at != null ? at : schedule.cron() ? "0 4 * * *" : "*-*-* 04:00";
-        FileOwner owner = RepositoryOption.owner(invocation, location);
+        RepositoryIdentity owner = RepositoryOption.owner(invocation, location);
         String name = schedule.installed().nameFor(owner);
         if (schedule.installed().of(owner).isEmpty()) {
             schedule.installed()

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.backup;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -12,7 +12,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChains;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.RecoveryPoint;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
@@ -47,31 +47,28 @@ final class BackupShowCommand extends CtlCommand {
      * @param chain ids of what a restore reads, oldest first; none when it cannot be restored
      * @param flaw why it cannot; {@code null} when it can
      */
-    private record Shown(
-            @JsonUnwrapped CatalogueEntry entry,
-            List<String> chain,
-            RecoveryPoint from,
-            RecoveryPoint to,
-            String flaw) {}
+    private record BackupDetails(
+            @JsonUnwrapped CatalogEntry entry, List<String> chain, RecoveryPoint from, RecoveryPoint to, String flaw) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
-        CatalogueEntry entry = opened.require(id);
+        CatalogEntry entry = opened.require(id);
         BackupChains chains = BackupChains.of(opened.present());
         Optional<BackupChain> chain = chains.chain(entry.id());
         String flaw =
                 chain.isPresent() ? null : chains.flaw(entry.id()).orElse("its archive is missing or was changed");
         List<String> ids = chain.map(BackupChain::archives).orElse(List.of()).stream()
-                .map(CatalogueEntry::id)
+                .map(CatalogEntry::id)
                 .toList();
-        Shown shown = new Shown(
+        BackupDetails shown = new BackupDetails(
                 entry,
                 ids,
                 chain.map(BackupChain::firstPoint).orElse(null),
                 chain.map(BackupChain::lastPoint).orElse(null),
                 flaw);
-        Report report = BackupListReport.of(entry, Report.of("Backup", shown)).name(entry.id());
+        CommandReport report =
+                BackupListReport.of(entry, CommandReport.of("Backup", shown)).name(entry.id());
         chain.ifPresentOrElse(
                 whole -> report.line("chain       ", words(whole))
                         .line("            from ", whole.firstPoint().words())

@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.LastClusterDrills;
 import io.raftkv.ctl.service.repository.RecordedDrill;
@@ -18,7 +18,7 @@ import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLockFile;
 import io.raftkv.ctl.service.repository.RepositoryLockHolder;
 import io.raftkv.ctl.service.schedule.ScheduledRuns;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +73,7 @@ final class BackupStatusCommand extends CtlCommand {
     private RepositoryOption repository;
 
     /** @param ageSeconds negative for a date in the future: then nobody knows how old it is */
-    private record Point(String id, long atMillis, long ageSeconds) {
+    private record BackupAge(String id, long atMillis, long ageSeconds) {
         boolean isWithin(Duration limit) {
             return ageSeconds >= 0 && ageSeconds <= limit.toSeconds();
         }
@@ -83,7 +83,7 @@ final class BackupStatusCommand extends CtlCommand {
     private record FailedDrill(String id, long atMillis, long ageSeconds, String problem) {}
 
     /** @param lastVerified {@code null} when there is none */
-    private record StaleCluster(String clusterId, Point lastVerified) {}
+    private record StaleCluster(String clusterId, BackupAge lastVerified) {}
 
     /**
      * Another repository that gets each backup.
@@ -91,7 +91,7 @@ final class BackupStatusCommand extends CtlCommand {
      * @param lastVerified {@code null} when there is none, or when nobody knows
      * @param problem why nobody knows; {@code null} when it answers
      */
-    private record Copies(String repository, Point lastVerified, String problem, boolean fresh) {
+    private record CopyTargetStatus(String repository, BackupAge lastVerified, String problem, boolean fresh) {
         Cell words() {
             String words = repository + ", "
                     + (problem == null ? BackupStatusCommand.words(lastVerified) : "unknown: " + problem);
@@ -110,14 +110,14 @@ final class BackupStatusCommand extends CtlCommand {
     /** @param lost why the newest backup of a cluster cannot be restored, by its id */
     private record Status(
             String repository,
-            Point last,
-            Point lastVerified,
+            BackupAge last,
+            BackupAge lastVerified,
             List<StaleCluster> staleClusters,
-            Point lastDrill,
+            BackupAge lastDrill,
             FailedDrill failedDrill,
             LastBackupRun lastRun,
             List<Running> running,
-            List<Copies> copies,
+            List<CopyTargetStatus> copies,
             Map<String, String> lost,
             boolean fresh,
             boolean drillFresh) {}
@@ -130,16 +130,16 @@ final class BackupStatusCommand extends CtlCommand {
         Repository opened = RepositoryOption.open(invocation, location);
         Instant now = Instant.now();
         Optional<String> pinned = invocation.pinnedCluster();
-        List<CatalogueEntry> entries = opened.present().stream()
+        List<CatalogEntry> entries = opened.present().stream()
                 .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
                 .toList();
-        List<CatalogueEntry> proven = opened.proven().stream()
+        List<CatalogEntry> proven = opened.proven().stream()
                 .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
                 .toList();
-        Point last = newest(entries, now);
-        Point verified = newest(proven, now);
+        BackupAge last = newest(entries, now);
+        BackupAge verified = newest(proven, now);
         LastClusterDrills drills = opened.lastDrills().of(pinned);
-        Point drill = point(drills.good(), now);
+        BackupAge drill = point(drills.good(), now);
         FailedDrill failed = failedSince(drill, drills.failed(), now);
         LastBackupRun run = opened.lastRun().orElse(null);
         List<RepositoryLockHolder> holders = opened.holders().stream()
@@ -148,7 +148,7 @@ final class BackupStatusCommand extends CtlCommand {
                 .toList();
         List<Running> running = holders.stream().map(Running::of).toList();
         List<String> clusters = opened.catalogue().entries().stream()
-                .map(CatalogueEntry::clusterId)
+                .map(CatalogEntry::clusterId)
                 .filter(cluster -> pinned.isEmpty() || pinned.get().equals(cluster))
                 .distinct()
                 .toList();
@@ -158,12 +158,12 @@ final class BackupStatusCommand extends CtlCommand {
         boolean drillFresh =
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
         Map<String, String> lost = lost(opened, clusters);
-        List<Copies> copies = new ArrayList<>();
+        List<CopyTargetStatus> copies = new ArrayList<>();
         for (NamedRepository second :
                 ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
             copies.add(copies(invocation, second, clusters, limit, now));
         }
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                         "BackupStatus",
                         new Status(
                                 opened.location(),
@@ -194,7 +194,7 @@ final class BackupStatusCommand extends CtlCommand {
         if (failed != null) {
             report.line(
                     "failed drill    ",
-                    Cell.of(words(new Point(failed.id(), failed.atMillis(), failed.ageSeconds())), TextStyle.BAD),
+                    Cell.of(words(new BackupAge(failed.id(), failed.atMillis(), failed.ageSeconds())), TextStyle.BAD),
                     ": " + failed.problem());
         }
         if (run != null) {
@@ -205,7 +205,7 @@ final class BackupStatusCommand extends CtlCommand {
         }
         holders.forEach(holder -> report.line("running         ", holder.words(now)));
         invocation.print(report);
-        return fresh && drillFresh && lost.isEmpty() && copies.stream().allMatch(Copies::fresh)
+        return fresh && drillFresh && lost.isEmpty() && copies.stream().allMatch(CopyTargetStatus::fresh)
                 ? ExitCode.OK
                 : ExitCode.UNHEALTHY;
     }
@@ -215,8 +215,8 @@ final class BackupStatusCommand extends CtlCommand {
         Map<String, String> flaws = repository.flaws();
         Map<String, String> lost = new TreeMap<>();
         for (String cluster : clusters) {
-            CatalogueEntry.newest(repository.ofCluster(cluster))
-                    .map(CatalogueEntry::id)
+            CatalogEntry.newest(repository.ofCluster(cluster))
+                    .map(CatalogEntry::id)
                     .filter(flaws::containsKey)
                     .ifPresent(id -> lost.put(id, flaws.get(id)));
         }
@@ -224,27 +224,27 @@ final class BackupStatusCommand extends CtlCommand {
     }
 
     /** What goes wrong there says nothing about the first repository. */
-    private static Copies copies(
+    private static CopyTargetStatus copies(
             Invocation invocation,
             NamedRepository second,
             List<String> clusters,
             Optional<Duration> limit,
             Instant now) {
         try {
-            List<CatalogueEntry> proven = RepositoryOption.open(invocation, second).proven().stream()
+            List<CatalogEntry> proven = RepositoryOption.open(invocation, second).proven().stream()
                     .filter(entry -> clusters.contains(entry.clusterId()))
                     .toList();
             boolean fresh =
                     limit.isEmpty() || stale(clusters, proven, limit.get(), now).isEmpty();
-            return new Copies(second.name(), newest(proven, now), null, fresh);
+            return new CopyTargetStatus(second.name(), newest(proven, now), null, fresh);
         } catch (IOException | CtlException e) {
-            return new Copies(second.name(), null, ProblemWords.of(e), limit.isEmpty());
+            return new CopyTargetStatus(second.name(), null, ErrorMessages.of(e), limit.isEmpty());
         }
     }
 
     /** Each cluster in the repository is judged: the backups of one say nothing about those of another. */
     private static List<StaleCluster> stale(
-            List<String> clusters, List<CatalogueEntry> proven, Duration limit, Instant now) {
+            List<String> clusters, List<CatalogEntry> proven, Duration limit, Instant now) {
         return clusters.stream()
                 .map(cluster -> new StaleCluster(
                         cluster,
@@ -259,7 +259,7 @@ final class BackupStatusCommand extends CtlCommand {
     }
 
     /** Names a cluster only if its verdict is not about the newest backup of all. */
-    private static String tooOld(List<StaleCluster> stale, Point newest) {
+    private static String tooOld(List<StaleCluster> stale, BackupAge newest) {
         return (newest != null && newest.ageSeconds() < 0 ? "" : "  TOO OLD")
                 + stale.stream()
                         .filter(each -> !Objects.equals(each.lastVerified(), newest))
@@ -276,21 +276,21 @@ final class BackupStatusCommand extends CtlCommand {
     }
 
     /** The age is that of the data: a verification does not make it younger. */
-    private static Point newest(List<CatalogueEntry> entries, Instant now) {
-        return CatalogueEntry.newest(entries)
+    private static BackupAge newest(List<CatalogEntry> entries, Instant now) {
+        return CatalogEntry.newest(entries)
                 .map(entry -> point(entry.id(), entry.createdMillis(), now))
                 .orElse(null);
     }
 
-    private static Point point(RecordedDrill drill, Instant now) {
+    private static BackupAge point(RecordedDrill drill, Instant now) {
         return drill == null ? null : point(drill.backup(), drill.outcome().atMillis(), now);
     }
 
-    private static FailedDrill failedSince(Point good, RecordedDrill drill, Instant now) {
+    private static FailedDrill failedSince(BackupAge good, RecordedDrill drill, Instant now) {
         if (drill == null || good != null && good.atMillis() >= drill.outcome().atMillis()) {
             return null;
         }
-        Point point = point(drill, now);
+        BackupAge point = point(drill, now);
         return new FailedDrill(
                 point.id(),
                 point.atMillis(),
@@ -298,12 +298,12 @@ final class BackupStatusCommand extends CtlCommand {
                 drill.outcome().problem());
     }
 
-    private static Point point(String id, long millis, Instant now) {
+    private static BackupAge point(String id, long millis, Instant now) {
         long age = Duration.between(Instant.ofEpochMilli(millis), now).toSeconds();
-        return new Point(id, millis, age < 0 && age >= -CLOCKS_DIFFER_SECONDS ? 0 : age);
+        return new BackupAge(id, millis, age < 0 && age >= -CLOCKS_DIFFER_SECONDS ? 0 : age);
     }
 
-    private static String words(Point point) {
+    private static String words(BackupAge point) {
         if (point == null) {
             return "never";
         }

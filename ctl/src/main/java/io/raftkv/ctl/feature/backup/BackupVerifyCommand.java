@@ -3,9 +3,9 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.VerifiedBackup;
-import io.raftkv.ctl.base.context.HomePath;
 import io.raftkv.ctl.base.context.NamedRepository;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.context.TildeExpander;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -14,7 +14,7 @@ import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.repository.BackupChainLimit;
 import io.raftkv.ctl.service.repository.BackupId;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.repository.RepositoryVerifier;
@@ -74,7 +74,7 @@ final class BackupVerifyCommand extends CtlCommand {
             verifyInRepository(invocation, what == null ? Repository.LATEST : what);
             return ExitCode.OK;
         }
-        Path archive = HomePath.of(what);
+        Path archive = TildeExpander.of(what);
         Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
         keyFile.requireEncrypted(configured, List.of(archive));
         VerifiedBackup verified;
@@ -93,12 +93,12 @@ final class BackupVerifyCommand extends CtlCommand {
     private void verifyInRepository(Invocation invocation, String id) throws IOException {
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
-        CatalogueEntry entry = opened.require(id);
-        CatalogueEntry proven = entry;
+        CatalogEntry entry = opened.require(id);
+        CatalogEntry proven = entry;
         try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::remark);
                 StepProgress progress = new StepProgress(invocation.output())) {
             RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
-            for (CatalogueEntry each : wanted(opened, entry)) {
+            for (CatalogEntry each : wanted(opened, entry)) {
                 keyFile.requireNeeded(location, each);
                 proven = readData
                         ? proof.proveContents(
@@ -106,15 +106,15 @@ final class BackupVerifyCommand extends CtlCommand {
                         : proof.proveBytes(each, progress.step(each.id()));
             }
         }
-        invocation.print(
-                BackupListReport.of(proven, Report.of("BackupVerified", proven)).name(proven.id()));
+        invocation.print(BackupListReport.of(proven, CommandReport.of("BackupVerified", proven))
+                .name(proven.id()));
     }
 
     /**
      * Oldest first, so that the last one is the backup that was asked for. Known damage is checked again, not assumed.
      */
-    private List<CatalogueEntry> wanted(Repository opened, CatalogueEntry entry) throws IOException {
-        List<CatalogueEntry> wanted = new ArrayList<>(List.of(entry));
+    private List<CatalogEntry> wanted(Repository opened, CatalogEntry entry) throws IOException {
+        List<CatalogEntry> wanted = new ArrayList<>(List.of(entry));
         while (chain && wanted.get(0).continues().isPresent() && wanted.size() <= BackupChainLimit.LENGTH_MAX) {
             wanted.add(0, opened.require(wanted.get(0).parent()));
         }

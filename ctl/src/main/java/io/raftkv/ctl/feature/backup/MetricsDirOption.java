@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.backup;
 
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -16,18 +16,18 @@ final class MetricsDirOption {
     Path directory;
 
     @FunctionalInterface
-    interface Figures {
+    interface MetricsWriter {
         void writeInto(Path directory) throws IOException;
     }
 
-    void leave(Output output, Figures figures) {
+    void leave(Output output, MetricsWriter figures) {
         if (directory == null) {
             return;
         }
         try {
             figures.writeInto(directory);
         } catch (IOException | RuntimeException e) {
-            output.warn("--metrics-dir: the metrics were not written: " + ProblemWords.of(e));
+            output.warn("--metrics-dir: the metrics were not written: " + ErrorMessages.of(e));
         }
     }
 }

@@ -6,7 +6,7 @@ import io.raftkv.api.Json;
 import io.raftkv.backup.BackupContent;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.backup.BackupStart.Continuation;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** The data directory of a stopped node, here or on its host: the agent's program there writes the archive. */
 final class OfflineBackupOrigin implements BackupOrigin {
-    private final OfflineAgent agent;
+    private final OfflineAgentRunner agent;
     private final String directory;
     private final List<String> options;
 
@@ -26,13 +26,14 @@ final class OfflineBackupOrigin implements BackupOrigin {
      * @param sizeBytes before compression, at most
      * @param words up to where, and what is left out
      */
-    public record Choice(long lastIndex, long leftOut, long sizeBytes, String words) {}
+    public record Preview(long lastIndex, long leftOut, long sizeBytes, String words) {}
 
     /**
      * @param wholeLog take also what is not known to be committed
      * @param workDirectory where the state is rebuilt there, if not in the system's temporary directory
      */
-    public OfflineBackupOrigin(OfflineAgent agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
+    public OfflineBackupOrigin(
+            OfflineAgentRunner agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
         this.agent = agent.throwaway();
         this.directory = directory;
         this.options = new ArrayList<>(wholeLog ? List.of("--whole-log") : List.of());
@@ -44,13 +45,13 @@ final class OfflineBackupOrigin implements BackupOrigin {
      *
      * @throws CtlException {@link ExitCode#LOCKED} while an agent uses the directory
      */
-    public Choice choose() {
+    public Preview choose() {
         StringBuilder answer = new StringBuilder();
         agent.run(
                 arguments("--dry-run", "-o", "json"),
                 line -> answer.append(line).append('\n'));
         try {
-            return Json.mapper().readValue(answer.toString(), Choice.class);
+            return Json.mapper().readValue(answer.toString(), Preview.class);
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,

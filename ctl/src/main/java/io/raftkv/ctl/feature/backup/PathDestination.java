@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.backup;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.UnfinishedArchive;
+import io.raftkv.backup.StagedArchive;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.backup.BackupDirectories;
+import io.raftkv.ctl.service.repository.ArchivePermissions;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
-import io.raftkv.ctl.service.repository.OpenArchive;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
@@ -66,16 +66,16 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     }
 
     @Override
-    public Report make(
+    public CommandReport make(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException {
         LocalDisk disk = new LocalDisk();
         BackupProcedure procedure = new BackupProcedure(disk, Clock.systemUTC(), key);
-        try (UnfinishedArchive unfinished = UnfinishedArchive.of(disk, archive)) {
+        try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
             BackupResult result = procedure.run(origin, unfinished.file(), progress::step);
             unfinished.publish();
-            if (key.isEmpty() && OpenArchive.is(archive, archive.getParent())) {
-                output.warn(OpenArchive.warning(archive.toString()));
+            if (key.isEmpty() && ArchivePermissions.is(archive, archive.getParent())) {
+                output.warn(ArchivePermissions.warning(archive.toString()));
             }
             return BackupReport.created(archive, result, node.get());
         }

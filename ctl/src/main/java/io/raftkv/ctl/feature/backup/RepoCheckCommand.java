@@ -6,8 +6,8 @@ import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -16,9 +16,9 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.StepProgress;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.CatalogRebuilder;
 import io.raftkv.ctl.service.repository.CatalogRepairResult;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.repository.RepositoryCheck;
 import io.raftkv.ctl.service.repository.RepositoryIssue;
@@ -68,29 +68,29 @@ final class RepoCheckCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Found(String kind, String name, String words, boolean problem, boolean repaired) {}
+    private record CheckFinding(String kind, String name, String words, boolean problem, boolean repaired) {}
 
-    private record Checked(String repository, int backups, List<Found> differences, Locks locks) {}
+    private record Checked(String repository, int backups, List<CheckFinding> differences, ObjectLockStatus locks) {}
 
     /**
      * @param lockForMillis how long each backup is
      * @param latest the newest backup; {@code null} when there is none
      * @param latestUntil {@code null} when it can be deleted
      */
-    private record Locks(long lockForMillis, String latest, String latestUntil) {
+    private record ObjectLockStatus(long lockForMillis, String latest, String latestUntil) {
         /** @return {@code null} where backups are not locked */
-        static Locks of(Repository opened) throws IOException {
+        static ObjectLockStatus of(Repository opened) throws IOException {
             Optional<Duration> lockFor = opened.lockFor();
             if (lockFor.isEmpty()) {
                 return null;
             }
-            Optional<CatalogueEntry> latest = opened.catalogue().latest();
+            Optional<CatalogEntry> latest = opened.catalogue().latest();
             Instant until = latest.isEmpty()
                     ? null
                     : opened.lockedUntil(List.of(latest.get())).get(latest.get().id());
-            return new Locks(
+            return new ObjectLockStatus(
                     lockFor.get().toMillis(),
-                    latest.map(CatalogueEntry::id).orElse(null),
+                    latest.map(CatalogEntry::id).orElse(null),
                     until == null ? null : until.toString());
         }
 
@@ -108,9 +108,9 @@ final class RepoCheckCommand extends CtlCommand {
                         RepositoryOption.storage(invocation, location.address()), invocation.output()::remark)
                 : RepositoryOption.open(invocation, location);
         Optional<BackupKey> key = readData || rebuild ? keyFile.key(invocation, location.keyFile()) : Optional.empty();
-        List<Found> found;
+        List<CheckFinding> found;
         int backups;
-        Locks locks;
+        ObjectLockStatus locks;
         try (RepositoryLock lock = rebuild
                 ? opened.lockAlone("repo check --rebuild", invocation.output()::remark)
                 : opened.lockShared("repo check", invocation.output()::remark)) {
@@ -125,7 +125,7 @@ final class RepoCheckCommand extends CtlCommand {
                     ? repaired(invocation, opened, lock, key, location.isEncrypted(), differences)
                     : told(differences);
             backups = opened.catalogue().entries().size();
-            locks = Locks.of(opened);
+            locks = ObjectLockStatus.of(opened);
         }
         invocation.print(report(opened, backups, found, locks));
         boolean open = found.stream().anyMatch(each -> each.problem() && !each.repaired());
@@ -141,7 +141,7 @@ final class RepoCheckCommand extends CtlCommand {
             NamedRepository location)
             throws IOException {
         RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
-        for (CatalogueEntry entry : opened.catalogue().entries()) {
+        for (CatalogEntry entry : opened.catalogue().entries()) {
             keyFile.requireNeeded(location, entry);
             try (StepProgress progress = new StepProgress(invocation.output())) {
                 proof.proveContents(entry, key, progress.step(entry.id()));
@@ -166,9 +166,9 @@ final class RepoCheckCommand extends CtlCommand {
         return new Confirmation(invocation, change).permits(plan, null);
     }
 
-    private static List<Found> told(List<RepositoryIssue> differences) {
+    private static List<CheckFinding> told(List<RepositoryIssue> differences) {
         return differences.stream()
-                .map(each -> new Found(
+                .map(each -> new CheckFinding(
                         each.kind().name(),
                         each.name(),
                         each.kind().words(),
@@ -177,7 +177,7 @@ final class RepoCheckCommand extends CtlCommand {
                 .toList();
     }
 
-    private static List<Found> repaired(
+    private static List<CheckFinding> repaired(
             Invocation invocation,
             Repository opened,
             RepositoryLock lock,
@@ -186,11 +186,11 @@ final class RepoCheckCommand extends CtlCommand {
             List<RepositoryIssue> differences)
             throws IOException {
         CatalogRebuilder repairs = new CatalogRebuilder(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
-        List<Found> found = new ArrayList<>();
+        List<CheckFinding> found = new ArrayList<>();
         for (RepositoryIssue each : differences) {
             try (StepProgress progress = new StepProgress(invocation.output())) {
                 CatalogRepairResult repair = repairs.repair(each, key, () -> progress.step(each.name()));
-                found.add(new Found(
+                found.add(new CheckFinding(
                         each.kind().name(),
                         each.name(),
                         repair.words(),
@@ -201,9 +201,11 @@ final class RepoCheckCommand extends CtlCommand {
         return found;
     }
 
-    private static Report report(Repository opened, int backups, List<Found> found, Locks locks) {
-        Report report = Report.of("RepositoryChecked", new Checked(opened.location(), backups, found, locks));
-        for (Found each : found) {
+    private static CommandReport report(
+            Repository opened, int backups, List<CheckFinding> found, ObjectLockStatus locks) {
+        CommandReport report =
+                CommandReport.of("RepositoryChecked", new Checked(opened.location(), backups, found, locks));
+        for (CheckFinding each : found) {
             TextStyle style = each.repaired() ? TextStyle.GOOD : each.problem() ? TextStyle.BAD : TextStyle.FAINT;
             report.line(
                     Cell.of(each.repaired() ? "✓ " : each.problem() ? "✗ " : "- ", style),
@@ -221,6 +223,6 @@ final class RepoCheckCommand extends CtlCommand {
                         backups,
                         backups == 1 ? " backup, " : " backups, ",
                         open == 0 ? "no problems" : open + (open == 1 ? " problem" : " problems"))
-                .names(found.stream().map(Found::name).toList());
+                .names(found.stream().map(CheckFinding::name).toList());
     }
 }

@@ -6,9 +6,9 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -84,7 +84,7 @@ public final class RepoCommand extends GroupCommand {
                         + " owner can delete a locked backup. This cannot be undone.")
         private String lockFor;
 
-        private record Initialised(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
+        private record Initialized(String path, String repositoryId, String name, String keyId, Long lockForMillis) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -101,9 +101,9 @@ public final class RepoCommand extends GroupCommand {
                 file.with(named).save();
             }
             String id = made.marker().repositoryId();
-            Report report = Report.of(
+            CommandReport report = CommandReport.of(
                             "RepositoryInitialised",
-                            new Initialised(
+                            new Initialized(
                                     address.text(),
                                     id,
                                     name,
@@ -200,7 +200,7 @@ public final class RepoCommand extends GroupCommand {
             Repository opened = repository.open(invocation);
             List<RepositoryLockFile> holders = opened.holders();
             if (holders.isEmpty()) {
-                invocation.print(Report.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
+                invocation.print(CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), List.of()))
                         .line("there are no locks on ", opened.location()));
                 return ExitCode.OK;
             }
@@ -217,7 +217,7 @@ public final class RepoCommand extends GroupCommand {
                     removed.add(held);
                 }
             }
-            Report report = Report.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
+            CommandReport report = CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
             removed.forEach(held ->
                     report.line("removed the lock held by ", held.holder().words(Instant.now())));
             invocation.print(report);

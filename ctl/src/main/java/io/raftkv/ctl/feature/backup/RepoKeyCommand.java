@@ -4,8 +4,8 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
@@ -73,7 +73,8 @@ final class RepoKeyCommand extends GroupCommand {
                             "no key file is configured for " + location.name(),
                             "--key-file FILE"));
             require(needed, location, key, "the key file");
-            Report report = Report.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.forPaper()));
+            CommandReport report =
+                    CommandReport.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.forPaper()));
             key.forPaper().lines().forEach(report::line);
             invocation.print(report.name(key.id()));
             invocation
@@ -105,7 +106,7 @@ final class RepoKeyCommand extends GroupCommand {
             NamedRepository location = repository.location(invocation);
             String needed = neededBy(invocation, location);
             require(needed, location, BackupKey.read(copy), copy);
-            invocation.print(Report.of("RepositoryKeyChecked", new CheckedKey(location.name(), needed))
+            invocation.print(CommandReport.of("RepositoryKeyChecked", new CheckedKey(location.name(), needed))
                     .line(Cell.of("✓ ", TextStyle.GOOD), copy, " can decrypt the backups in ", location.name()));
             return ExitCode.OK;
         }

@@ -4,18 +4,18 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupKey;
 import io.raftkv.backup.BackupKeyException;
 import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.StepProgress;
 import io.raftkv.ctl.service.backup.BackupDirectories;
 import io.raftkv.ctl.service.repository.BackupMetricKind;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
-import io.raftkv.ctl.service.repository.FileOwner;
-import io.raftkv.ctl.service.repository.FreshnessFile;
+import io.raftkv.ctl.service.repository.BackupMetricsFile;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.IncomingBackup;
 import io.raftkv.ctl.service.repository.LastBackupRun;
 import io.raftkv.ctl.service.repository.ParentBackupSelection;
 import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.repository.RepositoryLock;
 import io.raftkv.ctl.service.schedule.InstalledSchedules;
 import io.raftkv.disk.LocalDisk;
@@ -31,12 +31,12 @@ import java.util.function.Supplier;
 final class RepositoryDestination implements BackupDestination {
     private final Repository repository;
     private final NamedRepository location;
-    private final FileOwner owner;
+    private final RepositoryIdentity owner;
     private final KeySource source;
     private final Optional<String> schedule;
     private final Output output;
     private Optional<BackupKey> key = Optional.empty();
-    private Optional<CatalogueEntry> made = Optional.empty();
+    private Optional<CatalogEntry> made = Optional.empty();
 
     /** The key, as far as one is configured; its file may be gone, or open to others. */
     interface KeySource {
@@ -51,7 +51,7 @@ final class RepositoryDestination implements BackupDestination {
     RepositoryDestination(
             Repository repository,
             NamedRepository location,
-            FileOwner owner,
+            RepositoryIdentity owner,
             KeySource source,
             Optional<String> schedule,
             Output output) {
@@ -113,7 +113,7 @@ final class RepositoryDestination implements BackupDestination {
         LastBackupRun run = new LastBackupRun(
                 System.currentTimeMillis(),
                 code.value(),
-                made.map(CatalogueEntry::id).orElse(null),
+                made.map(CatalogEntry::id).orElse(null),
                 problem.orElse(null));
         repository.record(run);
     }
@@ -122,7 +122,7 @@ final class RepositoryDestination implements BackupDestination {
     public void measure(Path directory, String cluster, boolean incremental, ExitCode code, long tookMillis)
             throws IOException {
         BackupMetricKind asked = incremental ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
-        FreshnessFile file = FreshnessFile.ofBackups(new LocalDisk(), directory, cluster, owner);
+        BackupMetricsFile file = BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner);
         if (made.isPresent() && code == ExitCode.OK) {
             file.succeeded(asked, repository.ofCluster(made.get().clusterId()), tookMillis);
         } else {
@@ -137,7 +137,7 @@ final class RepositoryDestination implements BackupDestination {
         }
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             for (Path directory : installed.metricsOf(owner)) {
-                FreshnessFile.ofBackups(new LocalDisk(), directory, cluster, owner)
+                BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner)
                         .madeByHand(repository.ofCluster(made.get().clusterId()));
             }
         }
@@ -150,7 +150,7 @@ final class RepositoryDestination implements BackupDestination {
     }
 
     /** Chosen under the lock, so that it stays until the mark of the new backup names it. */
-    private Optional<CatalogueEntry> chosen(Optional<IncrementalRequest> continuing) throws IOException {
+    private Optional<CatalogEntry> chosen(Optional<IncrementalRequest> continuing) throws IOException {
         if (continuing.isEmpty()) {
             return Optional.empty();
         }
@@ -165,14 +165,14 @@ final class RepositoryDestination implements BackupDestination {
         output.say("Creating a full backup: " + reason);
     }
 
-    private BackupOrigin after(Optional<CatalogueEntry> parent, BackupOrigin origin) {
+    private BackupOrigin after(Optional<CatalogEntry> parent, BackupOrigin origin) {
         return parent.isEmpty()
                 ? origin
                 : new IncrementalBackupOrigin(origin, parent.get().continuation(), this::fullInstead);
     }
 
     @Override
-    public Report make(
+    public CommandReport make(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException {
         Clock clock = Clock.systemUTC();
@@ -182,12 +182,12 @@ final class RepositoryDestination implements BackupDestination {
                     .sweep(lock)
                     .forEach(id ->
                             output.remark(id + " was left unfinished by a terminated process and has been removed"));
-            Optional<CatalogueEntry> parent = chosen(continuing);
+            Optional<CatalogEntry> parent = chosen(continuing);
             try (IncomingBackup incoming =
-                    repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogueEntry::id))) {
+                    repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogEntry::id))) {
                 BackupResult result = new BackupProcedure(new LocalDisk(), clock, keyInUse())
                         .run(after(parent, origin), incoming.file(), progress::step);
-                CatalogueEntry entry = incoming.publish(
+                CatalogEntry entry = incoming.publish(
                         result.verified(),
                         incoming.stored(
                                 result.created().sizeBytes(),

@@ -5,9 +5,9 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.backup.BackupDirectories;
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.InstalledSchedules;
-import io.raftkv.ctl.service.schedule.ScheduleTime;
+import io.raftkv.ctl.service.schedule.ScheduleExpressions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ final class ScheduleOptions {
                 : ofCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
     }
 
-    FileOwner owner(Invocation invocation) {
+    RepositoryIdentity owner(Invocation invocation) {
         return RepositoryOption.owner(invocation, repository.location(invocation));
     }
 
@@ -70,7 +70,7 @@ final class ScheduleOptions {
      * How to name the schedule that the repository has in cron where systemd's was asked for, or the other way
      * round.
      */
-    Optional<String> otherKind(String verb, FileOwner owner) throws IOException {
+    Optional<String> otherKind(String verb, RepositoryIdentity owner) throws IOException {
         return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
                 ? Optional.empty()
                 : Optional.of(command(verb, owner.given(), !cron));
@@ -82,7 +82,7 @@ final class ScheduleOptions {
                 + (directory == null ? "" : " --dir " + directory);
     }
 
-    CtlException none(String verb, FileOwner owner) throws IOException {
+    CtlException none(String verb, RepositoryIdentity owner) throws IOException {
         String install = verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.given() : null;
         return new CtlException(
                 ExitCode.NOT_FOUND,
@@ -95,8 +95,8 @@ final class ScheduleOptions {
     /** @param option that it was given with */
     String requireTime(Invocation invocation, String option, String when) {
         Optional<String> flaw = cron
-                ? ScheduleTime.flawForCron(when)
-                : ScheduleTime.flawForSystemd(when, invocation.hosts().thisMachine());
+                ? ScheduleExpressions.flawForCron(when)
+                : ScheduleExpressions.flawForSystemd(when, invocation.hosts().thisMachine());
         if (flaw.isPresent()) {
             throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + flaw.get());
         }

@@ -9,12 +9,12 @@ import io.raftkv.api.access.TokenSecret;
 import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
-import io.raftkv.ctl.base.context.SecretFile;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.context.StagedSecretFile;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.ctl.service.schedule.BackupSchedule;
 import io.raftkv.ctl.service.schedule.InstalledSchedules;
 import io.raftkv.disk.LocalDisk;
@@ -50,7 +50,7 @@ record ScheduleToken(String name) {
      * @param schedule its name
      */
     static ScheduleToken of(Invocation invocation, String schedule, boolean cron) throws IOException {
-        String host = Operator.of(invocation.environment()).host();
+        String host = OperatorIdentity.of(invocation.environment()).host();
         String machine = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID) : "";
         String mark = TokenSecret.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
         return new ScheduleToken("backup-" + word(schedule) + "@" + word(host) + "-" + mark.substring(0, MARK_CHARS));
@@ -69,7 +69,8 @@ record ScheduleToken(String name) {
     }
 
     /** Returns the token that was created for a repository's installed schedule. */
-    static Optional<ScheduleToken> installed(InstalledSchedules schedules, FileOwner repository) throws IOException {
+    static Optional<ScheduleToken> installed(InstalledSchedules schedules, RepositoryIdentity repository)
+            throws IOException {
         return schedules.callers(repository).stream()
                 .flatMap(text -> in(text).stream())
                 .findFirst();
@@ -80,7 +81,8 @@ record ScheduleToken(String name) {
      *
      * @param token empty to check that no job uses a generated token
      */
-    static boolean isUsedByAll(InstalledSchedules schedules, FileOwner repository, Optional<ScheduleToken> token)
+    static boolean isUsedByAll(
+            InstalledSchedules schedules, RepositoryIdentity repository, Optional<ScheduleToken> token)
             throws IOException {
         return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
     }
@@ -124,7 +126,7 @@ record ScheduleToken(String name) {
         }
         String secret = TokenSecret.random();
         String hash = TokenSecret.hash(secret);
-        try (SecretFile next = SecretFile.prepare(file(), secret)) {
+        try (StagedSecretFile next = StagedSecretFile.prepare(file(), secret)) {
             try {
                 if (administrator.tokens(false).tokens().stream()
                         .anyMatch(token -> token.name().equals(name))) {
@@ -155,7 +157,7 @@ record ScheduleToken(String name) {
     boolean end(Invocation invocation, String cluster) throws IOException {
         Files.deleteIfExists(file());
         try {
-            if (!LastingOptions.namesCluster(invocation, cluster)) {
+            if (!ScheduleConnectionOptions.namesCluster(invocation, cluster)) {
                 return left(invocation, cluster, "this command targets a different cluster");
             }
             invocation.client().revokeToken(name, false);

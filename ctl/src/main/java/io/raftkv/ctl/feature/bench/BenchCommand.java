@@ -4,18 +4,18 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValues;
 import io.raftkv.ctl.feature.bench.BenchCommand.BenchCompareCommand;
 import io.raftkv.ctl.feature.bench.BenchCommand.BenchRunCommand;
 import java.io.IOException;
@@ -106,7 +106,7 @@ public final class BenchCommand extends GroupCommand {
         }
 
         private Duration partDuration() {
-            Duration given = GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
+            Duration given = OptionValues.parse("--duration", () -> HumanDuration.parse(duration));
             if (given.compareTo(PART_MIN) < 0) {
                 throw new CtlException(ExitCode.USAGE, "--duration must be at least " + HumanDuration.of(PART_MIN));
             }
@@ -114,7 +114,7 @@ public final class BenchCommand extends GroupCommand {
         }
 
         private int valueBytes() {
-            long given = GivenValue.parse("--value-size", () -> HumanSize.parse(valueSize));
+            long given = OptionValues.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
                 throw new CtlException(ExitCode.USAGE, "--value-size must be at most " + HumanSize.of(VALUE_BYTES_MAX));
             }
@@ -188,7 +188,7 @@ public final class BenchCommand extends GroupCommand {
             return differences;
         }
 
-        private static Report report(Comparison comparison) {
+        private static CommandReport report(Comparison comparison) {
             Table table = Table.of(
                     Column.left("OPERATION"),
                     Column.right("CLIENTS"),
@@ -209,7 +209,7 @@ public final class BenchCommand extends GroupCommand {
                         BenchResult.time(each.before().p99Micros()),
                         BenchResult.time(each.after().p99Micros()));
             }
-            return Report.of("BenchmarkComparison", comparison)
+            return CommandReport.of("BenchmarkComparison", comparison)
                     .line(
                             comparison.after().context(),
                             "  compared with ",

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
@@ -51,7 +51,7 @@ record BenchResult(
         }
     }
 
-    Report report() {
+    CommandReport report() {
         Table table = Table.of(
                 Column.left("OPERATION"),
                 Column.right("CLIENTS"),
@@ -72,7 +72,7 @@ record BenchResult(
         }
         Table machines = Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
         nodes.forEach(node -> machines.row(node.id(), time(node.forceMicros()), time(node.roundTripMicros())));
-        return Report.of(KIND, this)
+        return CommandReport.of(KIND, this)
                 .line(
                         context,
                         "  leader ",

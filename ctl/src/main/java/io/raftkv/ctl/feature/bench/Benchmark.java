@@ -13,9 +13,9 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.GracefulStopHandler;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.StopRequest;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.Invocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,7 @@ final class Benchmark {
                         ExitCode.NO_LEADER, "cannot run the benchmark: the cluster has no leader", "raftkvctl doctor"));
         AgentClient client = invocation.agentOf(leader);
         try (HeldLease lease = HeldLease.take(invocation.client(), "bench");
-                StopRequest stop = new StopRequest(output)) {
+                GracefulStopHandler stop = new GracefulStopHandler(output)) {
             deleteKeys(client);
             try {
                 Map<String, MetricsSample> before = samples(status);
@@ -84,7 +84,7 @@ final class Benchmark {
         }
     }
 
-    private List<BenchMeasurement> parts(AgentClient client, StopRequest stop) {
+    private List<BenchMeasurement> parts(AgentClient client, GracefulStopHandler stop) {
         byte[] value = new byte[settings.valueBytes()];
         ThreadLocalRandom.current().nextBytes(value);
         AtomicInteger written = new AtomicInteger();
@@ -106,13 +106,13 @@ final class Benchmark {
         return parts;
     }
 
-    private BenchMeasurement part(String operation, int clients, StopRequest stop, LoadRequest request) {
+    private BenchMeasurement part(String operation, int clients, GracefulStopHandler stop, LoadRequest request) {
         LoadResult outcome;
         String words = operation + " with " + clients + (clients == 1 ? " client" : " clients");
-        try (Progress progress = output.waiting(words)) {
+        try (ProgressBar progress = output.waiting(words)) {
             progress.tick();
-            outcome =
-                    new Load(clients, Duration.ofMillis(Math.round(settings.partSeconds() * 1000)), stop).run(request);
+            outcome = new LoadGenerator(clients, Duration.ofMillis(Math.round(settings.partSeconds() * 1000)), stop)
+                    .run(request);
         }
         if (stop.getAsBoolean()) {
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted before the benchmark finished");

@@ -14,9 +14,9 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.service.config.ConfigEdit;
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,26 +72,26 @@ final class ConfigApplyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, nodes);
+        List<String> ids = RollingUpdate.chosen(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
         List<ConfigEdit> edits = edits(invocation, status, ids);
         if (edits.isEmpty()) {
             invocation.done("there is nothing to change");
             return ExitCode.OK;
         }
-        RollingChange rolling = RollingChange.plan(
+        RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
                 invocation::hasToken,
                 status,
                 ids);
-        ConfigApply kind = new ConfigApply(invocation);
+        ConfigApplyOperation kind = new ConfigApplyOperation(invocation);
         Procedure procedure = kind.procedure(rolling, edits);
         if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             return ExitCode.OK;
         }
-        new Operations(invocation).carryOutAndPrint(kind, procedure);
+        new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
         return ExitCode.OK;
     }
 

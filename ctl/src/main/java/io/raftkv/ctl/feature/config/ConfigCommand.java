@@ -9,7 +9,7 @@ import io.raftkv.config.InvalidConfigException;
 import io.raftkv.config.LoadedConfig;
 import io.raftkv.config.TlsPorts;
 import io.raftkv.ctl.base.output.Cell;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
@@ -48,7 +48,7 @@ public final class ConfigCommand extends GroupCommand {
 
         private record Problem(String origin, String key, String message) {}
 
-        private record Verdict(
+        private record ValidationResult(
                 String file,
                 boolean valid,
                 String nodeId,
@@ -72,14 +72,15 @@ public final class ConfigCommand extends GroupCommand {
             }
         }
 
-        private Report valid(LoadedConfig loaded) throws IOException {
+        private CommandReport valid(LoadedConfig loaded) throws IOException {
             AgentConfig config = loaded.config();
             List<String> warnings = new ArrayList<>(loaded.warnings());
             warnings.addAll(TlsPorts.validate(config));
             String dataDir = config.storage().dataDir().toString();
-            Report report = Report.of(
+            CommandReport report = CommandReport.of(
                             "ConfigVerdict",
-                            new Verdict(file.toString(), true, config.raft().nodeId(), dataDir, List.of(), warnings))
+                            new ValidationResult(
+                                    file.toString(), true, config.raft().nodeId(), dataDir, List.of(), warnings))
                     .line(file, ": ", Cell.of("valid", TextStyle.GOOD))
                     .line("  node ", config.raft().nodeId(), ", data in ", dataDir)
                     .name(file.toString());
@@ -87,12 +88,12 @@ public final class ConfigCommand extends GroupCommand {
             return report;
         }
 
-        private Report invalid(List<ConfigProblem> problems) {
+        private CommandReport invalid(List<ConfigProblem> problems) {
             List<Problem> items = problems.stream()
                     .map(problem -> new Problem(problem.origin(), problem.key(), problem.message()))
                     .toList();
-            Report report = Report.of(
-                            "ConfigVerdict", new Verdict(file.toString(), false, null, null, items, List.of()))
+            CommandReport report = CommandReport.of(
+                            "ConfigVerdict", new ValidationResult(file.toString(), false, null, null, items, List.of()))
                     .line(
                             file,
                             ": ",

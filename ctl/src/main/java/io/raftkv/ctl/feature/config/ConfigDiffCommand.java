@@ -8,19 +8,19 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.NodeView;
-import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.Pending;
+import io.raftkv.ctl.feature.config.ConfigDiffCommand.ConfigDiffReport.PendingChanges;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
-import io.raftkv.ctl.service.config.ConfigTable;
-import io.raftkv.ctl.service.config.KeyDifference;
+import io.raftkv.ctl.service.config.ConfigComparison;
+import io.raftkv.ctl.service.config.SettingDifference;
 import io.raftkv.disk.TextFile;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -60,12 +60,12 @@ public final class ConfigDiffCommand extends CtlCommand {
     private boolean noHosts;
 
     private final List<NodeView> views = new ArrayList<>();
-    private final List<Pending> pending = new ArrayList<>();
+    private final List<PendingChanges> pending = new ArrayList<>();
     private CtlException refusal;
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        ConfigTable table = new ConfigTable();
+        ConfigComparison table = new ConfigComparison();
         if (file != null) {
             table.addFile(localFile());
         }
@@ -78,7 +78,7 @@ public final class ConfigDiffCommand extends CtlCommand {
                     : new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
         }
         boolean ownKeysCount = file != null && only != null;
-        List<KeyDifference> shown = table.differences().stream()
+        List<SettingDifference> shown = table.differences().stream()
                 .filter(each -> all || ownKeysCount || !each.perNode())
                 .toList();
         boolean differs = !pending.isEmpty() || shown.stream().anyMatch(each -> ownKeysCount || !each.perNode());
@@ -105,7 +105,7 @@ public final class ConfigDiffCommand extends CtlCommand {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no file " + file);
         } catch (IOException e) {
             // Not 1, which says that something differs.
-            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ProblemWords.reason(e));
+            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ErrorMessages.reason(e));
         }
     }
 
@@ -147,9 +147,9 @@ public final class ConfigDiffCommand extends CtlCommand {
         try {
             ConfigFile onHost = new RemoteFile(invocation.hosts().host(entry), running.file()).settings();
             if (onHost.problems().isEmpty()) {
-                List<KeyDifference> changes = ConfigTable.pending(entry.id(), running, onHost);
+                List<SettingDifference> changes = ConfigComparison.pending(entry.id(), running, onHost);
                 if (!changes.isEmpty()) {
-                    pending.add(new Pending(entry.id(), running.file(), changes));
+                    pending.add(new PendingChanges(entry.id(), running.file(), changes));
                 }
                 return null;
             }
@@ -174,8 +174,8 @@ public final class ConfigDiffCommand extends CtlCommand {
             String file,
             boolean differs,
             List<NodeView> nodes,
-            List<KeyDifference> differences,
-            List<Pending> pending) {
+            List<SettingDifference> differences,
+            List<PendingChanges> pending) {
 
         /**
          * @param problem why it was not compared, else {@code null}
@@ -184,26 +184,26 @@ public final class ConfigDiffCommand extends CtlCommand {
          */
         record NodeView(String id, String http, boolean compared, String problem, String file, String fileProblem) {}
 
-        record Pending(String node, String file, List<KeyDifference> changes) {}
+        record PendingChanges(String node, String file, List<SettingDifference> changes) {}
 
-        Report report() {
-            Report report = Report.of("ConfigDifference", this);
+        CommandReport report() {
+            CommandReport report = CommandReport.of("ConfigDifference", this);
             List<String> compared =
                     nodes.stream().filter(NodeView::compared).map(NodeView::id).toList();
             List<String> columns = new ArrayList<>(compared);
             if (file != null) {
-                columns.add(0, ConfigTable.FILE);
+                columns.add(0, ConfigComparison.FILE);
             }
             if (!differences.isEmpty()) {
                 report.table(table(columns, differences));
             }
             report.line(summary(compared));
-            for (Pending each : pending) {
+            for (PendingChanges each : pending) {
                 report.line(
                                 Cell.of(each.node(), TextStyle.STRONG),
                                 ": " + each.file()
                                         + " on its host differs from the active settings; a restart would change:")
-                        .table(table(List.of(each.node(), ConfigTable.FILE), each.changes()));
+                        .table(table(List.of(each.node(), ConfigComparison.FILE), each.changes()));
             }
             differences.forEach(each -> report.name(each.key()));
             return report;
@@ -211,7 +211,8 @@ public final class ConfigDiffCommand extends CtlCommand {
 
         private Cell summary(List<String> compared) {
             String what = (file == null ? "" : file + " and ") + String.join(", ", compared);
-            long expected = differences.stream().filter(KeyDifference::perNode).count();
+            long expected =
+                    differences.stream().filter(SettingDifference::perNode).count();
             if (differences.isEmpty()) {
                 return Cell.of(
                         file == null && compared.size() == 1
@@ -226,11 +227,11 @@ public final class ConfigDiffCommand extends CtlCommand {
                     differs ? TextStyle.WARNING : TextStyle.PLAIN);
         }
 
-        private static Table table(List<String> columns, List<KeyDifference> rows) {
+        private static Table table(List<String> columns, List<SettingDifference> rows) {
             List<String> headings = new ArrayList<>(columns);
             headings.add(0, "KEY");
             Table table = Table.withHeadings(headings.toArray(String[]::new));
-            for (KeyDifference row : rows) {
+            for (SettingDifference row : rows) {
                 List<Object> cells = new ArrayList<>();
                 cells.add(row.key());
                 columns.forEach(column -> cells.add(Cell.of(shown(row.values().get(column)))));

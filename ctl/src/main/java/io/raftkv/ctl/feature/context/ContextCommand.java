@@ -8,8 +8,8 @@ import io.raftkv.ctl.base.context.ContextFile;
 import io.raftkv.ctl.base.context.ContextStore;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ContextNameCompletions;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -110,7 +110,7 @@ public final class ContextCommand extends GroupCommand {
                 changed = changed.withCurrent(name);
             }
             changed.save();
-            invocation.print(Report.of(
+            invocation.print(CommandReport.of(
                             "ContextChange",
                             Map.of("name", name, "file", file.path().toString()))
                     .line("added ", name, " to ", file.path())
@@ -219,7 +219,7 @@ public final class ContextCommand extends GroupCommand {
                         String.join(",", item.endpoints()),
                         item.nodes());
             }
-            invocation.print(Report.of("ContextList", new Items(items))
+            invocation.print(CommandReport.of("ContextList", new Items(items))
                     .table(table, "no clusters yet; to add one: raftkvctl context add --help")
                     .names(items.stream().map(Item::name).toList()));
             return ExitCode.OK;
@@ -250,7 +250,7 @@ public final class ContextCommand extends GroupCommand {
 
         private record Node(String id, String http, String ssh, String service, String dataDir, boolean sudo) {}
 
-        private record Shown(
+        private record ContextDetails(
                 String name,
                 @JsonProperty("protected") boolean isProtected,
                 String clusterId,
@@ -264,7 +264,7 @@ public final class ContextCommand extends GroupCommand {
             Context context = name == null
                     ? invocation.context()
                     : invocation.contextStore().require(name);
-            Shown shown = new Shown(
+            ContextDetails shown = new ContextDetails(
                     context.name(),
                     context.isProtected(),
                     context.clusterId().orElse(null),
@@ -272,7 +272,7 @@ public final class ContextCommand extends GroupCommand {
                     context.tokenFile().map(Path::toString).orElse(null),
                     context.prometheus().map(PrometheusEndpoint::url).orElse(null),
                     context.nodes().stream().map(ContextShowCommand::node).toList());
-            Report report = Report.of("Context", shown)
+            CommandReport report = CommandReport.of("Context", shown)
                     .line("name        ", shown.name())
                     .line("protected   ", shown.isProtected() ? "yes" : "no")
                     .line("cluster ID  ", context.clusterId().orElse("any"))
@@ -330,7 +330,7 @@ public final class ContextCommand extends GroupCommand {
             ContextStore store = invocation.contextStore();
             Context context = store.require(name);
             store.writable().withCurrent(context.name()).save();
-            invocation.print(Report.of("ContextChoice", Map.of("current_context", name))
+            invocation.print(CommandReport.of("ContextChoice", Map.of("current_context", name))
                     .line("now using ", name)
                     .name(name));
             for (String variable : List.of("RAFTKVCTL_CONTEXT", "RAFTKVCTL_ENDPOINTS")) {
@@ -363,7 +363,7 @@ public final class ContextCommand extends GroupCommand {
                 throw new CtlException(ExitCode.NOT_FOUND, "there is no context '" + name + "' in " + file.path());
             }
             file.without(name).save();
-            invocation.print(Report.of(
+            invocation.print(CommandReport.of(
                             "ContextChange",
                             Map.of("name", name, "file", file.path().toString()))
                     .line("removed ", name, " from ", file.path())

@@ -6,12 +6,12 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -105,7 +105,7 @@ public final class CompactCommand extends CtlCommand {
         try (InterruptHook ignored = InterruptHook.tell(
                         invocation.output(),
                         () -> "interrupted; " + node.id() + " continues compacting in the background");
-                Progress progress = invocation.output().waiting("compacting " + node.id())) {
+                ProgressBar progress = invocation.output().waiting("compacting " + node.id())) {
             result = invocation
                     .agentOf(node)
                     .withTimeout(invocation.givenTimeout().orElse(TIMEOUT))
@@ -117,7 +117,7 @@ public final class CompactCommand extends CtlCommand {
         return result;
     }
 
-    private static Report report(List<CompactResponse> compacted) {
+    private static CommandReport report(List<CompactResponse> compacted) {
         Table table = Table.of(
                 Column.left("NODE"), Column.right("FREE BEFORE"), Column.right("FREE AFTER"), Column.right("TIME"));
         compacted.forEach(node -> table.row(
@@ -125,7 +125,7 @@ public final class CompactCommand extends CtlCommand {
                 HumanSize.of(node.freeBytesBefore()),
                 HumanSize.of(node.freeBytesAfter()),
                 HumanDuration.of(Duration.ofMillis(node.durationMs()))));
-        return Report.of("Compaction", new Result(compacted))
+        return CommandReport.of("Compaction", new Result(compacted))
                 .table(table)
                 .names(compacted.stream().map(CompactResponse::nodeId).toList());
     }

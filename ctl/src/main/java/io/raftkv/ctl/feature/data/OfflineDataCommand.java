@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.OfflineRunResult;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.DataDirectoryLocation;
 import io.raftkv.ctl.cli.DataDirectoryOptions;
@@ -43,7 +43,8 @@ abstract class OfflineDataCommand extends CtlCommand {
      *
      * @param stream whether the result is many objects, one a line
      */
-    static ExitCode show(Output output, OfflineAgent agent, List<String> options, List<String> paths, boolean stream) {
+    static ExitCode show(
+            Output output, OfflineAgentRunner agent, List<String> options, List<String> paths, boolean stream) {
         boolean structured = output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML;
         List<String> arguments = new ArrayList<>(options);
         arguments.addAll(List.of("-o", structured ? "json" : "table", "--"));
@@ -65,11 +66,11 @@ abstract class OfflineDataCommand extends CtlCommand {
         return result.exitCode();
     }
 
-    private static Report report(String json) {
+    private static CommandReport report(String json) {
         try {
             ObjectNode data = (ObjectNode) Json.mapper().readTree(json);
             JsonNode kind = data.remove("kind");
-            return Report.of(kind.asText(), data);
+            return CommandReport.of(kind.asText(), data);
         } catch (JsonProcessingException | ClassCastException e) {
             throw new CtlException(
                     ExitCode.FAILURE,

@@ -2,22 +2,22 @@ package io.raftkv.ctl.feature.data;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.node.SnapshotResponse;
-import io.raftkv.ctl.base.cluster.AtOnce;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.AgentBinaryLocator;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
@@ -30,9 +30,9 @@ import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotDiffCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotInspectCommand;
 import io.raftkv.ctl.feature.data.SnapshotCommand.SnapshotListCommand;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.snapshot.FoundSnapshot;
 import io.raftkv.snapshot.ManifestFile;
 import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
 import io.raftkv.snapshot.SnapshotInvalidException;
 import io.raftkv.snapshot.SnapshotManifest;
 import io.raftkv.snapshot.SnapshotStore;
@@ -96,13 +96,13 @@ public final class SnapshotCommand extends GroupCommand {
             }
             invocation.say("Source " + id + " (" + source.why() + ")");
             SnapshotResponse created;
-            try (Progress ignored = invocation.output().waiting("snapshot on " + id)) {
+            try (ProgressBar ignored = invocation.output().waiting("snapshot on " + id)) {
                 created = invocation
                         .agentOf(source.node())
                         .withTimeout(invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN))
                         .snapshot();
             }
-            invocation.print(Report.of("Snapshot", new Created(id, created))
+            invocation.print(CommandReport.of("Snapshot", new Created(id, created))
                     .line(
                             id + ":" + created.snapshot(),
                             "  index " + created.index() + "  term " + created.term(),
@@ -159,7 +159,7 @@ public final class SnapshotCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             String program = AgentBinaryLocator.find(invocation.environment()).toString();
-            OfflineAgent agent = new OfflineAgent(invocation.hosts().thisMachine(), program, false);
+            OfflineAgentRunner agent = new OfflineAgentRunner(invocation.hosts().thisMachine(), program, false);
             return OfflineDataCommand.show(
                     invocation.output(),
                     agent.throwaway(),
@@ -190,7 +190,7 @@ public final class SnapshotCommand extends GroupCommand {
             String members = manifest.members().stream()
                     .map(member -> member.id() + " (" + member.suffrage() + ")")
                     .collect(Collectors.joining(", "));
-            invocation.print(Report.of("SnapshotManifest", manifest)
+            invocation.print(CommandReport.of("SnapshotManifest", manifest)
                     .line("snapshot    ", snapshot)
                     .line("cluster     ", manifest.clusterId(), "  epoch ", manifest.epoch())
                     .line("index       ", manifest.index(), "  term ", manifest.term())
@@ -266,7 +266,7 @@ public final class SnapshotCommand extends GroupCommand {
 
         private record Items(List<Item> snapshots) {}
 
-        private record Place(String node, Path directory) {}
+        private record LocalDataDirectory(String node, Path directory) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -276,15 +276,15 @@ public final class SnapshotCommand extends GroupCommand {
                     : invocation.context().nodes().stream()
                             .filter(node -> node.ssh().isPresent())
                             .toList();
-            List<Place> places = places(invocation);
+            List<LocalDataDirectory> places = places(invocation);
             if (places.isEmpty() && remote.isEmpty()) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
                         "the context has no local data directory and no SSH host",
                         "--data-dir DIR");
             }
-            for (Place place : places) {
-                for (FoundSnapshot found : new SnapshotStore(new LocalDisk(), place.directory()).found()) {
+            for (LocalDataDirectory place : places) {
+                for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), place.directory()).found()) {
                     items.add(item(
                             place.node(),
                             found.directory().toString(),
@@ -292,7 +292,7 @@ public final class SnapshotCommand extends GroupCommand {
                             found.problem()));
                 }
             }
-            List<Optional<List<Item>>> answers = AtOnce.each(remote, node -> {
+            List<Optional<List<Item>>> answers = Parallel.each(remote, node -> {
                 try {
                     return Optional.of(on(invocation.hosts().host(node), node.dataDirectory()));
                 } catch (CtlException e) {
@@ -312,7 +312,7 @@ public final class SnapshotCommand extends GroupCommand {
                     Column.left("STATE"),
                     Column.left("PATH").wide());
             items.forEach(item -> addRow(table, item));
-            invocation.print(Report.of("SnapshotList", new Items(items))
+            invocation.print(CommandReport.of("SnapshotList", new Items(items))
                     .table(table)
                     .names(items.stream().map(Item::path).toList()));
             if (items.stream().anyMatch(item -> item.problem() != null)) {
@@ -351,15 +351,15 @@ public final class SnapshotCommand extends GroupCommand {
             return items;
         }
 
-        private List<Place> places(Invocation invocation) {
+        private List<LocalDataDirectory> places(Invocation invocation) {
             if (dataDirectory != null) {
-                return List.of(new Place("-", dataDirectory));
+                return List.of(new LocalDataDirectory("-", dataDirectory));
             }
-            List<Place> places = new ArrayList<>();
+            List<LocalDataDirectory> places = new ArrayList<>();
             for (NodeEntry node : invocation.context().nodes()) {
                 node.dataDir()
                         .filter(directory -> node.isLocal() && Files.isDirectory(directory))
-                        .ifPresent(directory -> places.add(new Place(node.id(), directory)));
+                        .ifPresent(directory -> places.add(new LocalDataDirectory(node.id(), directory)));
             }
             return places;
         }

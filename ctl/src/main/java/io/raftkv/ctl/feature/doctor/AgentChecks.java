@@ -35,7 +35,7 @@ final class AgentChecks {
     private final Invocation invocation;
     private final NodeFacts node;
     private final String id;
-    private final List<Complaint> complaints = new ArrayList<>();
+    private final List<DoctorFinding> complaints = new ArrayList<>();
 
     private AgentChecks(Invocation invocation, NodeFacts node) {
         this.invocation = invocation;
@@ -43,7 +43,7 @@ final class AgentChecks {
         this.id = node.id();
     }
 
-    static List<Complaint> of(Invocation invocation, NodeFacts node) {
+    static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         AgentChecks checks = new AgentChecks(invocation, node);
         node.recent().ifPresent(checks::pace);
         node.recent().ifPresent(checks::network);
@@ -59,7 +59,7 @@ final class AgentChecks {
         recent.percentile99("kvstore_storage_operation_duration_seconds", WRITES_MIN, "operation=\"put\"")
                 .filter(seconds -> seconds > SLOW_SECONDS
                         && node.host().flatMap(host -> host.overload("load")).isEmpty())
-                .ifPresent(seconds -> complaints.add(Complaint.warning(
+                .ifPresent(seconds -> complaints.add(DoctorFinding.warning(
                         "WRITE_LATENCY",
                         id,
                         "p99 write latency is up to " + words(seconds),
@@ -74,7 +74,7 @@ final class AgentChecks {
                 .filter(entries -> entries > 0)
                 .isPresent();
         if (cached && reads >= READS_MIN && hits < HIT_RATE_MIN * reads) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "CACHE_HIT_RATE",
                     id,
                     "the cache hit rate is " + Math.round(100 * hits / reads) + "%",
@@ -85,7 +85,7 @@ final class AgentChecks {
         double handedOn = recent.sum("raftkv_raft_proposals_failed_total", "reason=\"not_leader\"");
         double failed = recent.sum("raftkv_raft_proposals_failed_total") - handedOn;
         if (failed > 0) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "WRITES_FAIL",
                     id,
                     Math.round(failed) + " writes failed in the last few seconds",
@@ -107,7 +107,7 @@ final class AgentChecks {
             return;
         }
         boolean leads = "leader".equals(node.status().role());
-        complaints.add(Complaint.warning(
+        complaints.add(DoctorFinding.warning(
                 "SLOW_DISK",
                 id,
                 "mean fsync latency is " + words(mean),
@@ -134,7 +134,7 @@ final class AgentChecks {
             return;
         }
         if (answering > 1 && roundTrips.size() == answering) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "SLOW_NETWORK",
                     id,
                     "the round-trip time to every other node is at least "
@@ -144,7 +144,7 @@ final class AgentChecks {
                     "HighWriteLatency"));
             return;
         }
-        roundTrips.forEach((peer, mean) -> complaints.add(Complaint.warning(
+        roundTrips.forEach((peer, mean) -> complaints.add(DoctorFinding.warning(
                 "SLOW_NETWORK",
                 peer,
                 "the round-trip time from the leader is " + words(mean),
@@ -156,7 +156,7 @@ final class AgentChecks {
     private void connections(MetricsSample figures) {
         long limit = Math.round(figures.sum("kvstore_http_connections_max"));
         figures.ofEach("kvstore_http_top_client_connections", "address")
-                .forEach((address, count) -> complaints.add(Complaint.warning(
+                .forEach((address, count) -> complaints.add(DoctorFinding.warning(
                         "CONNECTION_LIMIT",
                         id,
                         "limits.max_connections = " + limit + " was exceeded in the last five minutes; " + address
@@ -169,7 +169,7 @@ final class AgentChecks {
 
     private void doubts(ConfigResponse config) {
         config.doubts()
-                .forEach(doubt -> complaints.add(Complaint.warning(
+                .forEach(doubt -> complaints.add(DoctorFinding.warning(
                         "DOUBTFUL_SETTING",
                         id,
                         doubt,
@@ -190,7 +190,7 @@ final class AgentChecks {
         double bytes = figures.sum("raftkv_wal_size_bytes");
         double entries = figures.sum("raftkv_raft_log_entries_total");
         if (segments > SEGMENTS_MAX) {
-            complaints.add(snapshotHelps(Complaint.warning(
+            complaints.add(snapshotHelps(DoctorFinding.warning(
                     "LOG_SEGMENTS",
                     id,
                     "the WAL has " + Math.round(segments) + " segments",
@@ -198,7 +198,7 @@ final class AgentChecks {
                     "raftkvctl snapshot create --node " + id,
                     "HighWALSegmentCount")));
         } else if (bytes > WAL_BYTES_MAX) {
-            complaints.add(snapshotHelps(Complaint.failure(
+            complaints.add(snapshotHelps(DoctorFinding.failure(
                     "LOG_SIZE",
                     id,
                     "the WAL size is " + HumanSize.of(Math.round(bytes)),
@@ -206,7 +206,7 @@ final class AgentChecks {
                     "raftkvctl snapshot create --node " + id,
                     "DiskSpaceCritical")));
         } else if (entries > ENTRIES_MAX) {
-            complaints.add(snapshotHelps(Complaint.warning(
+            complaints.add(snapshotHelps(DoctorFinding.warning(
                     "LOG_ENTRIES",
                     id,
                     Math.round(entries) + " log entries are not covered by a snapshot",
@@ -216,7 +216,7 @@ final class AgentChecks {
         }
         double failure = figures.sum("raftkv_snapshot_last_failure_timestamp_seconds");
         if (failure > figures.sum("raftkv_snapshot_last_success_timestamp_seconds")) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "SNAPSHOTS_FAIL",
                     id,
                     "the last snapshot failed "
@@ -228,7 +228,7 @@ final class AgentChecks {
         }
     }
 
-    private Complaint snapshotHelps(Complaint complaint) {
+    private DoctorFinding snapshotHelps(DoctorFinding complaint) {
         return complaint.curedBy(
                 "take a snapshot on " + id,
                 () -> invocation
@@ -239,7 +239,7 @@ final class AgentChecks {
 
     private void faults(MetricsSample figures) {
         if (figures.sum("raftkv_scrub_errors_total") > 0) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "SNAPSHOT_DAMAGED",
                     id,
                     "the latest snapshot is corrupt",
@@ -250,7 +250,7 @@ final class AgentChecks {
         Duration sinceHang = Duration.between(
                 Instant.ofEpochSecond((long) figures.sum("raftkv_hang_timestamp_seconds")), Instant.now());
         if (sinceHang.compareTo(HANG_TOLD) < 0) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "HUNG",
                     id,
                     "the agent hung " + HumanDuration.of(sinceHang) + " ago and exited with code 75",
@@ -263,7 +263,7 @@ final class AgentChecks {
         long tokenEnd = Math.round(figures.sum("raftkv_token_expiry_timestamp_seconds"));
         Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenEnd));
         if (tokenEnd > 0 && left.compareTo(TOKEN_MIN) < 0) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "TOKEN_EXPIRY",
                     id,
                     "a token that is in use "
@@ -278,7 +278,7 @@ final class AgentChecks {
         Instant now = Instant.now();
         Duration left = expiry.remaining(now);
         if (expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
-            complaints.add(Complaint.of(
+            complaints.add(DoctorFinding.of(
                     expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
                             ? FindingSeverity.FAILURE
                             : FindingSeverity.WARNING,

@@ -9,15 +9,15 @@ import io.raftkv.ctl.base.context.NamedRepository;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.ComparedSettingValue;
-import io.raftkv.ctl.service.config.ConfigTable;
-import io.raftkv.ctl.service.config.KeyDifference;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.config.ConfigComparison;
+import io.raftkv.ctl.service.config.SettingDifference;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import io.raftkv.ctl.service.schedule.ScheduledRuns;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,13 +73,13 @@ final class ClusterChecks {
 
     private ClusterChecks() {}
 
-    static List<Complaint> of(Invocation invocation, Examination examination) {
-        List<Complaint> complaints = new ArrayList<>();
+    static List<DoctorFinding> of(Invocation invocation, ClusterFacts examination) {
+        List<DoctorFinding> complaints = new ArrayList<>();
         examination.status().findings().stream()
                 .filter(finding -> isSubject(finding.node(), examination))
                 .map(finding -> complaint(invocation, finding, examination))
                 .forEach(complaints::add);
-        DifferingData.of(examination.status()).stream()
+        DivergenceCheck.of(examination.status()).stream()
                 .filter(complaint -> isSubject(complaint.node(), examination))
                 .forEach(complaints::add);
         complaints.addAll(elections(examination.nodes()));
@@ -93,12 +93,12 @@ final class ClusterChecks {
     }
 
     /** @param id of the node that something is about, {@code null} for the whole cluster */
-    private static boolean isSubject(String id, Examination examination) {
+    private static boolean isSubject(String id, ClusterFacts examination) {
         return id == null
                 || examination.nodes().stream().anyMatch(node -> node.id().equals(id));
     }
 
-    private static Complaint complaint(Invocation invocation, ClusterFinding finding, Examination examination) {
+    private static DoctorFinding complaint(Invocation invocation, ClusterFinding finding, ClusterFacts examination) {
         boolean down = finding.code().equals("NODE_DOWN");
         if (down && finding.evidence().contains(EXPIRED)) {
             return expired(finding.node());
@@ -107,7 +107,7 @@ final class ClusterChecks {
             return hung(finding);
         }
         boolean starts = down && isStarting(finding.node(), examination);
-        Complaint complaint = Complaint.of(
+        DoctorFinding complaint = DoctorFinding.of(
                 finding.severity(),
                 finding.code(),
                 finding.node(),
@@ -130,8 +130,8 @@ final class ClusterChecks {
     }
 
     /** Its agent runs, but no member and no raftkvctl can talk to it, so none can say whether a restart is safe. */
-    private static Complaint expired(String node) {
-        return Complaint.failure(
+    private static DoctorFinding expired(String node) {
+        return DoctorFinding.failure(
                 "CERTIFICATE",
                 node,
                 "the certificate has expired",
@@ -141,14 +141,14 @@ final class ClusterChecks {
     }
 
     /** Whether it hangs together with all others, so that no restart can be proven safe. */
-    private static boolean isHung(String node, Examination examination) {
+    private static boolean isHung(String node, ClusterFacts examination) {
         return examination.status().verdict() == ClusterVerdict.UNREACHABLE
                 && examination.status().node(node).filter(NodeStatus::isHung).isPresent()
                 && !isStarting(node, examination);
     }
 
-    private static Complaint hung(ClusterFinding finding) {
-        return Complaint.failure(
+    private static DoctorFinding hung(ClusterFinding finding) {
+        return DoctorFinding.failure(
                 finding.code(),
                 finding.node(),
                 finding.evidence(),
@@ -158,12 +158,12 @@ final class ClusterChecks {
                 "RaftNoLeader");
     }
 
-    private static boolean isStarting(String node, Examination examination) {
+    private static boolean isStarting(String node, ClusterFacts examination) {
         return examination.nodes().stream().anyMatch(each -> each.id().equals(node) && each.isStarting());
     }
 
     /** Where the evidence is enough for {@code raftkvctl status}, and not for who looks for help. */
-    private static String remedy(ClusterFinding finding, Examination examination) {
+    private static String remedy(ClusterFinding finding, ClusterFacts examination) {
         return switch (finding.code()) {
             case "NODE_DOWN" -> "raftkvctl wait --for=healthy --timeout 15m";
             case "LAG" -> "raftkvctl wait --for=caught-up --timeout 30m";
@@ -177,7 +177,7 @@ final class ClusterChecks {
     }
 
     /** A command that tries the way that the leader's messages take. */
-    private static String askLeader(ClusterFinding finding, Examination examination) {
+    private static String askLeader(ClusterFinding finding, ClusterFacts examination) {
         ClusterStatus status = examination.status();
         String address = status.node(finding.node()).orElseThrow().address();
         String attempt = "timeout 5 bash -c ': </dev/tcp/" + address.replaceFirst(":(\\d+)$", "/$1")
@@ -192,7 +192,7 @@ final class ClusterChecks {
     }
 
     /** Each node counts those that it has seen. A leader on an overloaded machine is late, and others take its place. */
-    private static List<Complaint> elections(List<NodeFacts> nodes) {
+    private static List<DoctorFinding> elections(List<NodeFacts> nodes) {
         long changes = nodes.stream()
                 .flatMap(node -> node.figures().stream())
                 .mapToLong(figures -> Math.round(figures.sum("raftkv_raft_recent_leader_changes")))
@@ -203,7 +203,7 @@ final class ClusterChecks {
                 .anyMatch(host -> host.overload("load15").isPresent());
         return changes <= LEADER_CHANGES_MAX || overloaded
                 ? List.of()
-                : List.of(Complaint.warning(
+                : List.of(DoctorFinding.warning(
                         "ELECTIONS",
                         null,
                         "the leader has changed " + changes + " times within 15 minutes",
@@ -212,9 +212,9 @@ final class ClusterChecks {
                         "FrequentLeaderChanges"));
     }
 
-    private static List<Complaint> settings(List<NodeFacts> nodes) {
-        List<Complaint> complaints = new ArrayList<>();
-        ConfigTable table = new ConfigTable();
+    private static List<DoctorFinding> settings(List<NodeFacts> nodes) {
+        List<DoctorFinding> complaints = new ArrayList<>();
+        ConfigComparison table = new ConfigComparison();
         List<String> neverShortened = new ArrayList<>();
         for (NodeFacts node : nodes) {
             node.config().ifPresent(config -> {
@@ -226,7 +226,7 @@ final class ClusterChecks {
             });
         }
         if (!neverShortened.isEmpty()) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "COMPACTION_OFF",
                     null,
                     COMPACTION + " is false on " + String.join(", ", neverShortened),
@@ -234,16 +234,16 @@ final class ClusterChecks {
                     "raftkvctl config apply --set " + COMPACTION + "=true" + onlyOn(neverShortened),
                     "HighWALSegmentCount"));
         }
-        List<KeyDifference> differences = table.differences().stream()
+        List<SettingDifference> differences = table.differences().stream()
                 .filter(difference -> !difference.perNode() && !MAY_DIFFER.contains(difference.key()))
                 .filter(difference -> !difference.values().containsValue(null)) // an older agent does not know the key
                 .toList();
         if (!differences.isEmpty()) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "SETTINGS_DIFFER",
                     null,
                     "the nodes differ in "
-                            + differences.stream().map(KeyDifference::key).collect(Collectors.joining(", ")),
+                            + differences.stream().map(SettingDifference::key).collect(Collectors.joining(", ")),
                     "the cluster behaves differently depending on which node is the leader",
                     "raftkvctl config diff; then, for example: raftkvctl config apply"
                             + differences.stream()
@@ -265,13 +265,13 @@ final class ClusterChecks {
     }
 
     /** What most nodes have; "" for none. */
-    private static String usual(KeyDifference difference) {
+    private static String usual(SettingDifference difference) {
         Map<String, Long> counts = new TreeMap<>();
         difference.values().values().forEach(value -> counts.merge(text(value), 1L, Long::sum));
         return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
-    private static List<String> unusual(KeyDifference difference) {
+    private static List<String> unusual(SettingDifference difference) {
         return difference.values().entrySet().stream()
                 .filter(each -> !text(each.getValue()).equals(usual(difference)))
                 .map(Map.Entry::getKey)
@@ -288,7 +288,7 @@ final class ClusterChecks {
     }
 
     /** Until it is over, no other change of the cluster is allowed from here. */
-    static Optional<Complaint> halfClosed(List<NodeFacts> nodes) {
+    static Optional<DoctorFinding> halfClosed(List<NodeFacts> nodes) {
         Set<String> ids = new TreeSet<>();
         Set<String> settings = new TreeSet<>();
         for (NodeFacts node : nodes) {
@@ -302,7 +302,7 @@ final class ClusterChecks {
         }
         return ids.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Complaint.warning(
+                : Optional.of(DoctorFinding.warning(
                         "HALF_CLOSED",
                         null,
                         "the cluster is only partly secured: " + String.join(", ", settings) + " on "
@@ -312,16 +312,16 @@ final class ClusterChecks {
                         "access"));
     }
 
-    private static List<Complaint> operations(Invocation invocation) {
+    private static List<DoctorFinding> operations(Invocation invocation) {
         try {
-            return Operations.store(invocation.environment()).list().stream()
+            return OperationRunner.store(invocation.environment()).list().stream()
                     .filter(stored -> stored.isUnfinished() && stored.pid().isEmpty())
                     .filter(stored -> stored.operation()
                             .filter(known -> known.begun()
                                     .context()
                                     .equals(invocation.context().name()))
                             .isPresent())
-                    .map(stored -> Complaint.warning(
+                    .map(stored -> DoctorFinding.warning(
                             "OPERATION_INTERRUPTED",
                             null,
                             "operation " + stored.id() + " was interrupted and is not finished: "
@@ -336,14 +336,14 @@ final class ClusterChecks {
     }
 
     /** The one that this command was allowed in with (RFC 7519, section 4.1.4). */
-    private static Optional<Complaint> token(Invocation invocation) {
+    private static Optional<DoctorFinding> token(Invocation invocation) {
         return invocation
                 .givenOptions()
                 .token(invocation.context(), invocation.environment())
                 .flatMap(ClusterChecks::end)
                 .map(end -> Duration.between(Instant.now(), end))
                 .filter(left -> left.compareTo(TOKEN_MIN) < 0)
-                .map(left -> Complaint.warning(
+                .map(left -> DoctorFinding.warning(
                         "TOKEN",
                         null,
                         "your token " + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
@@ -369,8 +369,8 @@ final class ClusterChecks {
     }
 
     /** In the repositories that this machine knows, or copies backups to; others may be elsewhere. */
-    private static List<Complaint> backups(Invocation invocation, ClusterStatus status) {
-        List<Complaint> complaints = new ArrayList<>();
+    private static List<DoctorFinding> backups(Invocation invocation, ClusterStatus status) {
+        List<DoctorFinding> complaints = new ArrayList<>();
         if (status.clusterId() == null) {
             return complaints;
         }
@@ -403,7 +403,7 @@ final class ClusterChecks {
             String clusterId,
             boolean expected,
             String remedy,
-            List<Complaint> complaints) {
+            List<DoctorFinding> complaints) {
         try {
             Repository repository = RepositoryOption.open(invocation, location);
             if (repository.ofCluster(clusterId).isEmpty() && !expected) {
@@ -411,10 +411,10 @@ final class ClusterChecks {
             }
             judge(location.name(), repository, clusterId, remedy, complaints);
         } catch (IOException | CtlException e) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "REPOSITORY",
                     null,
-                    "the repository " + location.name() + " cannot be read: " + ProblemWords.of(e),
+                    "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
                     "the backups in this repository cannot be checked",
                     // What cannot be opened cannot be checked either.
                     (e instanceof CtlException known ? known.remedy() : Optional.<String>empty())
@@ -425,14 +425,14 @@ final class ClusterChecks {
     }
 
     private static void judge(
-            String name, Repository repository, String clusterId, String remedy, List<Complaint> complaints)
+            String name, Repository repository, String clusterId, String remedy, List<DoctorFinding> complaints)
             throws IOException {
-        Optional<Duration> age = CatalogueEntry.newest(repository.proven().stream()
+        Optional<Duration> age = CatalogEntry.newest(repository.proven().stream()
                         .filter(entry -> entry.clusterId().equals(clusterId))
                         .toList())
                 .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
         if (age.isEmpty() || age.get().compareTo(BACKUP_MAX) > 0) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "BACKUP_AGE",
                     null,
                     "the newest verified backup in " + name + " is "
@@ -446,7 +446,7 @@ final class ClusterChecks {
                 .map(good ->
                         Duration.between(Instant.ofEpochMilli(good.outcome().atMillis()), Instant.now()));
         if (drill.isPresent() && drill.get().compareTo(DRILL_MAX) > 0) {
-            complaints.add(Complaint.warning(
+            complaints.add(DoctorFinding.warning(
                     "DRILL_AGE",
                     null,
                     "the last restore drill from " + name + " was " + HumanDuration.of(drill.get()) + " ago",

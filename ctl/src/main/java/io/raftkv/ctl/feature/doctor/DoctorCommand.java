@@ -1,22 +1,22 @@
 package io.raftkv.ctl.feature.doctor;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.api.Problem;
+import io.raftkv.api.HealthProblem;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.FindingSeverity;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.diagnosis.Note;
-import io.raftkv.ctl.service.history.Onsets;
+import io.raftkv.ctl.service.diagnosis.ClusterNote;
+import io.raftkv.ctl.service.history.ProblemStartTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -78,20 +78,20 @@ public final class DoctorCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Verdict(
+    private record DoctorReport(
             boolean healthy,
             int nodes,
-            List<Complaint> findings,
+            List<DoctorFinding> findings,
             List<String> remarks,
             List<String> notExamined,
-            List<Note> notes) {}
+            List<ClusterNote> notes) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        Examination examination;
-        List<Complaint> complaints;
+        ClusterFacts examination;
+        List<DoctorFinding> complaints;
         List<String> remarks;
-        try (Progress progress =
+        try (ProgressBar progress =
                 invocation.output().waiting("examining " + invocation.context().name())) {
             progress.tick();
             examination = examine(invocation);
@@ -101,7 +101,7 @@ public final class DoctorCommand extends CtlCommand {
                 complaints = complaints(invocation, examination);
             }
             HistoryCheckResult past = HistoryChecks.of(
-                    examination, Memories.of(invocation, examination), complaints, ZoneId.systemDefault());
+                    examination, NodeHistories.of(invocation, examination), complaints, ZoneId.systemDefault());
             complaints = past.complaints();
             remarks = Stream.concat(examination.remarks().stream(), past.remarks().stream())
                     .toList();
@@ -110,7 +110,7 @@ public final class DoctorCommand extends CtlCommand {
                 examination,
                 complaints,
                 remarks,
-                Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
+                ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
         if (fix && !complaints.isEmpty()) {
             cure(invocation, complaints);
         } else if (!cures(complaints).isEmpty()) {
@@ -124,8 +124,8 @@ public final class DoctorCommand extends CtlCommand {
         return fix && super.changes();
     }
 
-    private Examination examine(Invocation invocation) {
-        Examination examination = Examination.of(invocation, Optional.ofNullable(node), INTERVAL, !noHosts);
+    private ClusterFacts examine(Invocation invocation) {
+        ClusterFacts examination = ClusterFacts.of(invocation, Optional.ofNullable(node), INTERVAL, !noHosts);
         if (node != null && examination.nodes().isEmpty()) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no node '" + node + "'", "raftkvctl node list");
         }
@@ -133,8 +133,8 @@ public final class DoctorCommand extends CtlCommand {
     }
 
     /** The worst first, and each fault once. */
-    private static List<Complaint> complaints(Invocation invocation, Examination examination) {
-        List<Complaint> all = new ArrayList<>(ClusterChecks.of(invocation, examination));
+    private static List<DoctorFinding> complaints(Invocation invocation, ClusterFacts examination) {
+        List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, examination));
         for (NodeFacts each : examination.nodes()) {
             all.addAll(AgentChecks.of(invocation, each));
             all.addAll(HostChecks.of(invocation, each));
@@ -152,22 +152,22 @@ public final class DoctorCommand extends CtlCommand {
      *
      * @param found code and node of each complaint
      */
-    private static boolean isExplained(Complaint complaint, Examination examination, Set<String> found) {
+    private static boolean isExplained(DoctorFinding complaint, ClusterFacts examination, Set<String> found) {
         String node = complaint.node();
         return switch (complaint.code()) {
             case "NODE_DOWN" ->
                 Stream.of("SERVICE_DOWN", "PORT_TAKEN", "DATA_OWNER").anyMatch(code -> found.contains(code + node));
             case "NODE_DEGRADED" -> {
-                List<Problem> problems = examination
+                List<HealthProblem> problems = examination
                         .status()
                         .node(node)
                         .map(NodeStatus::problems)
                         .orElse(List.of());
                 boolean waits =
-                        problems.stream().allMatch(problem -> problem.code().equals(Problem.NO_LEADER));
+                        problems.stream().allMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
                 yield waits && (found.contains("NO_LEADER" + null) || found.contains("NO_VOTE" + node))
                         || problems.size() == 1 && found.contains("DISK_RESERVE" + node)
-                        || problems.stream().allMatch(DifferingData::isAbout)
+                        || problems.stream().allMatch(DivergenceCheck::isAbout)
                                 && found.stream().anyMatch(code -> code.startsWith("DATA_DIFFERS"));
             }
             case "NO_VOTE" -> found.contains("DATA_DIFFERS" + node);
@@ -178,13 +178,14 @@ public final class DoctorCommand extends CtlCommand {
         };
     }
 
-    private static Report report(
-            Examination examination, List<Complaint> complaints, List<String> remarks, List<Note> notes) {
+    private static CommandReport report(
+            ClusterFacts examination, List<DoctorFinding> complaints, List<String> remarks, List<ClusterNote> notes) {
         boolean healthy = complaints.isEmpty();
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                 "DoctorReport",
-                new Verdict(healthy, examination.nodes().size(), complaints, remarks, examination.silences(), notes));
-        for (Complaint complaint : complaints) {
+                new DoctorReport(
+                        healthy, examination.nodes().size(), complaints, remarks, examination.silences(), notes));
+        for (DoctorFinding complaint : complaints) {
             boolean failure = complaint.severity() == FindingSeverity.FAILURE;
             report.sentence(
                     INDENT,
@@ -193,7 +194,7 @@ public final class DoctorCommand extends CtlCommand {
                     complaint.node() == null ? "" : " " + complaint.node(),
                     ": ",
                     complaint.evidence());
-            Onsets.inWords(complaint.finding())
+            ProblemStartTimes.inWords(complaint.finding())
                     .filter(since -> !complaint.evidence().contains(since))
                     .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (complaint.meaning() != null) {
@@ -214,14 +215,14 @@ public final class DoctorCommand extends CtlCommand {
                 "  " + nodes + " of " + examination.status().name() + " examined");
     }
 
-    private static Cell health(Examination examination) {
+    private static Cell health(ClusterFacts examination) {
         return examination.silences().isEmpty()
                 ? Cell.of("no problems found", TextStyle.GOOD)
                 : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
     }
 
     /** Whoever drained a node that something else is wrong with had a reason. */
-    private static List<AutomaticFix> cures(List<Complaint> complaints) {
+    private static List<AutomaticFix> cures(List<DoctorFinding> complaints) {
         return complaints.stream()
                 .filter(complaint -> !complaint.code().equals("NODE_DRAINED")
                         || complaints.stream()
@@ -231,7 +232,7 @@ public final class DoctorCommand extends CtlCommand {
                 .toList();
     }
 
-    private void cure(Invocation invocation, List<Complaint> complaints) throws IOException {
+    private void cure(Invocation invocation, List<DoctorFinding> complaints) throws IOException {
         List<AutomaticFix> cures = cures(complaints);
         if (cures.isEmpty()) {
             invocation.say("none of these problems can be repaired automatically");

@@ -3,4 +3,4 @@ package io.raftkv.ctl.feature.doctor;
 import java.util.List;
 
 /** @param complaints those that were given, each with its since when, and the new ones */
-record HistoryCheckResult(List<Complaint> complaints, List<String> remarks) {}
+record HistoryCheckResult(List<DoctorFinding> complaints, List<String> remarks) {}

@@ -6,13 +6,13 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.service.history.Anomaly;
 import io.raftkv.ctl.service.history.AnomalyClassification;
-import io.raftkv.ctl.service.history.Course;
-import io.raftkv.ctl.service.history.Forecast;
-import io.raftkv.ctl.service.history.Forecast.Full;
-import io.raftkv.ctl.service.history.NodePast;
-import io.raftkv.ctl.service.history.Onsets;
-import io.raftkv.ctl.service.history.Vital;
-import io.raftkv.ctl.service.history.Vitals;
+import io.raftkv.ctl.service.history.Baseline;
+import io.raftkv.ctl.service.history.CapacityForecast;
+import io.raftkv.ctl.service.history.CapacityForecast.Full;
+import io.raftkv.ctl.service.history.Indicator;
+import io.raftkv.ctl.service.history.IndicatorBaselines;
+import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.ProblemStartTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -32,25 +32,25 @@ final class HistoryChecks {
     private static final List<String> REFUSING =
             List.of("NO_LEADER", "DISK_RESERVE", "NODE_DRAINED", "ALL_DRAINED", "WRITES_FAIL");
 
-    private final Examination examination;
+    private final ClusterFacts examination;
     private final ClusterStatus status;
-    private final Memories memories;
+    private final NodeHistories memories;
     private final Instant now;
     private final ZoneId zone;
-    private final List<Rise> rises = new ArrayList<>();
-    private final List<Complaint> complaints = new ArrayList<>();
+    private final List<Degradation> rises = new ArrayList<>();
+    private final List<DoctorFinding> complaints = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
     /** @param node {@code null} for the whole cluster */
-    private record Rise(String node, Anomaly spell, AnomalyClassification standing) {
-        Vital vital() {
+    private record Degradation(String node, Anomaly spell, AnomalyClassification standing) {
+        Indicator vital() {
             return spell.vital();
         }
     }
 
-    private record Filling(NodeFacts node, Full full) {}
+    private record NodeForecast(NodeFacts node, Full full) {}
 
-    private HistoryChecks(Examination examination, Memories memories, ZoneId zone) {
+    private HistoryChecks(ClusterFacts examination, NodeHistories memories, ZoneId zone) {
         this.examination = examination;
         this.status = examination.status();
         this.memories = memories;
@@ -58,7 +58,8 @@ final class HistoryChecks {
         this.zone = zone;
     }
 
-    static HistoryCheckResult of(Examination examination, Memories memories, List<Complaint> found, ZoneId zone) {
+    static HistoryCheckResult of(
+            ClusterFacts examination, NodeHistories memories, List<DoctorFinding> found, ZoneId zone) {
         HistoryChecks checks = new HistoryChecks(examination, memories, zone);
         checks.findRises();
         checks.date(found);
@@ -71,9 +72,9 @@ final class HistoryChecks {
 
     /** Effects come before their causes. */
     private void findRises() {
-        Vitals vitals = new Vitals(memories.minutes());
-        for (Vital vital : Vital.values()) {
-            if (vital == Vital.DISK) {
+        IndicatorBaselines vitals = new IndicatorBaselines(memories.minutes());
+        for (Indicator vital : Indicator.values()) {
+            if (vital == Indicator.DISK) {
                 examination.nodes().stream()
                         .filter(node -> node.status().isUp())
                         .forEach(node -> findRise(node.id(), vitals.ofNode(node.id(), vital)));
@@ -83,13 +84,13 @@ final class HistoryChecks {
         }
     }
 
-    private void findRise(String node, Course course) {
-        course.spell(now).ifPresent(spell -> rises.add(new Rise(node, spell, course.standing(spell, now))));
+    private void findRise(String node, Baseline course) {
+        course.spell(now).ifPresent(spell -> rises.add(new Degradation(node, spell, course.standing(spell, now))));
     }
 
-    private void date(List<Complaint> found) {
-        Onsets onsets = new Onsets(status, memories.minutes(), memories.hours(), now);
-        for (Complaint complaint : found) {
+    private void date(List<DoctorFinding> found) {
+        ProblemStartTimes onsets = new ProblemStartTimes(status, memories.minutes(), memories.hours(), now);
+        for (DoctorFinding complaint : found) {
             complaints.add(rises.stream()
                     .filter(rise -> isAbout(complaint, rise))
                     .findFirst()
@@ -101,7 +102,7 @@ final class HistoryChecks {
     }
 
     /** Whether a fixed limit has caught the same thing. */
-    private static boolean isAbout(Complaint complaint, Rise rise) {
+    private static boolean isAbout(DoctorFinding complaint, Degradation rise) {
         return switch (rise.vital()) {
             case PUTS -> complaint.code().equals("WRITE_LATENCY");
             case GETS -> false;
@@ -111,10 +112,10 @@ final class HistoryChecks {
         };
     }
 
-    private void judge(Rise rise) {
+    private void judge(Degradation rise) {
         boolean told = complaints.stream()
                         .anyMatch(complaint -> isAbout(complaint, rise)
-                                || rise.vital() == Vital.FAILURES && REFUSING.contains(complaint.code()))
+                                || rise.vital() == Indicator.FAILURES && REFUSING.contains(complaint.code()))
                 || rises.stream()
                         .anyMatch(effect -> effect.standing() == rise.standing()
                                 && causes(effect).contains(rise)
@@ -130,7 +131,7 @@ final class HistoryChecks {
         }
     }
 
-    private Complaint complaint(Rise rise) {
+    private DoctorFinding complaint(Degradation rise) {
         return switch (rise.vital()) {
             case PUTS -> unusual("PUTS_SLOWER", rise, "latency is much higher than usual for this time of day");
             case GETS -> unusual("GETS_SLOWER", rise, "latency is much higher than usual for this time of day");
@@ -146,12 +147,12 @@ final class HistoryChecks {
         };
     }
 
-    private Complaint unusual(String code, Rise rise, String meaning) {
-        return Complaint.warning(code, rise.node(), story(rise), meaning, remedy(rise), "anomalies");
+    private DoctorFinding unusual(String code, Degradation rise, String meaning) {
+        return DoctorFinding.warning(code, rise.node(), story(rise), meaning, remedy(rise), "anomalies");
     }
 
-    private String remedy(Rise rise) {
-        List<Rise> causes = causes(rise);
+    private String remedy(Degradation rise) {
+        List<Degradation> causes = causes(rise);
         if (!causes.isEmpty()) {
             // Leadership can leave one slow disk behind, but not several.
             return causes.size() == 1 ? remedy(causes.get(0)) : timeline(rise);
@@ -170,7 +171,7 @@ final class HistoryChecks {
         return status.leader().isEmpty() ? "the leader" : status.leader();
     }
 
-    private String timeline(Rise rise) {
+    private String timeline(Degradation rise) {
         long minutes =
                 Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
         return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
@@ -178,19 +179,19 @@ final class HistoryChecks {
     }
 
     /** The disks, and the network, that became slow when puts did. */
-    private List<Rise> causes(Rise effect) {
+    private List<Degradation> causes(Degradation effect) {
         return rises.stream()
-                .filter(rise -> effect.vital() == Vital.PUTS
-                        && (rise.vital() == Vital.DISK || rise.vital() == Vital.NETWORK)
+                .filter(rise -> effect.vital() == Indicator.PUTS
+                        && (rise.vital() == Indicator.DISK || rise.vital() == Indicator.NETWORK)
                         && apart(rise, effect).compareTo(TOGETHER) <= 0)
                 .toList();
     }
 
-    private static Duration apart(Rise one, Rise other) {
+    private static Duration apart(Degradation one, Degradation other) {
         return Duration.between(one.spell().since(), other.spell().since()).abs();
     }
 
-    private String story(Rise rise) {
+    private String story(Degradation rise) {
         Anomaly spell = rise.spell();
         String level = spell.vital().inWords(spell.level());
         String present = switch (spell.vital()) {
@@ -204,7 +205,7 @@ final class HistoryChecks {
                 + causes(rise).stream().map(cause -> "; " + aside(cause, rise)).collect(Collectors.joining());
     }
 
-    private String aside(Rise cause, Rise effect) {
+    private String aside(Degradation cause, Degradation effect) {
         Anomaly spell = cause.spell();
         return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
                 + (apart(cause, effect).isZero() ? "the same minute" : when(spell)) + " ("
@@ -213,18 +214,19 @@ final class HistoryChecks {
     }
 
     private String when(Anomaly spell) {
-        return Onsets.inWords(spell.since(), now, zone);
+        return ProblemStartTimes.inWords(spell.since(), now, zone);
     }
 
     private void disks() {
-        List<Filling> later = new ArrayList<>();
+        List<NodeForecast> later = new ArrayList<>();
         for (NodeFacts node : examination.nodes()) {
             long reserve = Objects.requireNonNullElse(node.status().diskReserveBytes(), 0L);
-            if (has("DISK_RESERVE", node.id()) || !(Forecast.ofDisk(hours(node), reserve) instanceof Full full)) {
+            if (has("DISK_RESERVE", node.id())
+                    || !(CapacityForecast.ofDisk(hours(node), reserve) instanceof Full full)) {
                 continue;
             }
             if (full.isSoon(now)) {
-                complaints.add(Complaint.warning(
+                complaints.add(DoctorFinding.warning(
                         "DISK_FILLS",
                         node.id(),
                         "the disk " + full.inWords(zone),
@@ -232,7 +234,7 @@ final class HistoryChecks {
                         node.whatTakesTheSpace(),
                         "DataDiskFillsIn14Days"));
             } else {
-                later.add(new Filling(node, full));
+                later.add(new NodeForecast(node, full));
             }
         }
         remarkOnFirst("disk", later);
@@ -240,17 +242,17 @@ final class HistoryChecks {
 
     /** A heap that is half empty may only be gathering garbage that no collection has had to remove yet. */
     private void heaps() {
-        List<Filling> later = new ArrayList<>();
+        List<NodeForecast> later = new ArrayList<>();
         for (NodeFacts node : examination.nodes()) {
             List<HistorySample> hours = hours(node);
-            if (!(Forecast.ofMemory(hours) instanceof Full full)) {
+            if (!(CapacityForecast.ofMemory(hours) instanceof Full full)) {
                 continue;
             }
             HistorySample last = hours.get(hours.size() - 1);
             long heapMax = last.get(HistoryMetric.HEAP_MAX_BYTES);
             if (full.isSoon(now) && 2 * last.get(HistoryMetric.HEAP_BYTES) > heapMax) {
                 // The heap is half of limits.memory, so this doubles it.
-                complaints.add(Complaint.warning(
+                complaints.add(DoctorFinding.warning(
                         "MEMORY_FILLS",
                         node.id(),
                         "the heap " + full.inWords(zone),
@@ -259,14 +261,14 @@ final class HistoryChecks {
                                 + "   # if the host has enough memory",
                         "anomalies"));
             } else {
-                later.add(new Filling(node, full));
+                later.add(new NodeForecast(node, full));
             }
         }
         remarkOnFirst("heap", later);
     }
 
     /** All nodes hold the same data, so one date is enough. */
-    private void remarkOnFirst(String what, List<Filling> later) {
+    private void remarkOnFirst(String what, List<NodeForecast> later) {
         later.stream()
                 .min(Comparator.comparing(filling -> filling.full().likely()))
                 .ifPresent(first -> remarks.add(
@@ -276,14 +278,14 @@ final class HistoryChecks {
     /** A node that is down has a finding of its own. */
     private void missing() {
         Map<String, List<String>> byReason = new TreeMap<>();
-        for (NodePast past : memories.minutes()) {
+        for (NodeHistory past : memories.minutes()) {
             if (examination
                     .node(past.id())
                     .map(NodeFacts::status)
                     .filter(NodeStatus::isUp)
                     .isPresent()) {
                 past.missing()
-                        .map(why -> why.equals(NodePast.TOO_OLD) ? why : "node history could not be read: " + why)
+                        .map(why -> why.equals(NodeHistory.TOO_OLD) ? why : "node history could not be read: " + why)
                         .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
                                 .add(past.id()));
             }
@@ -302,7 +304,7 @@ final class HistoryChecks {
         return memories.hours().stream()
                 .filter(past -> past.id().equals(node.id()))
                 .findFirst()
-                .map(NodePast::samples)
+                .map(NodeHistory::samples)
                 .orElse(List.of());
     }
 }

@@ -44,7 +44,7 @@ final class HostChecks {
     private final Invocation invocation;
     private final NodeFacts node;
     private final String id;
-    private final List<Complaint> complaints = new ArrayList<>();
+    private final List<DoctorFinding> complaints = new ArrayList<>();
 
     private HostChecks(Invocation invocation, NodeFacts node) {
         this.invocation = invocation;
@@ -52,7 +52,7 @@ final class HostChecks {
         this.id = node.id();
     }
 
-    static List<Complaint> of(Invocation invocation, NodeFacts node) {
+    static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         HostChecks checks = new HostChecks(invocation, node);
         node.host().ifPresent(checks::machine); // first: a service needs its data before it is started
         node.service().ifPresent(checks::service);
@@ -70,7 +70,7 @@ final class HostChecks {
         if (listener.isPresent()) {
             Matcher other = listener.get();
             String kill = node.host().orElseThrow().byHand().apply("kill " + other.group(2));
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "PORT_TAKEN",
                     id,
                     "port " + other.group(1) + " is used by another program: " + other.group(3) + ", process "
@@ -88,7 +88,7 @@ final class HostChecks {
         Optional<String> remedy = node.lastWords().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
         if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isAlone()) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "SERVICE_DOWN",
                     id,
                     evidence,
@@ -100,7 +100,7 @@ final class HostChecks {
         NodeEntry entry = entry();
         Optional<String> first = obstacle(entry);
         if (first.isPresent()) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "SERVICE_DOWN",
                     id,
                     evidence,
@@ -109,7 +109,7 @@ final class HostChecks {
                     "ServiceDown"));
             return;
         }
-        complaints.add(Complaint.failure(
+        complaints.add(DoctorFinding.failure(
                         "SERVICE_DOWN",
                         id,
                         evidence,
@@ -151,7 +151,7 @@ final class HostChecks {
         Optional<Duration> uptime = host.serviceUptime().filter(time -> time.compareTo(STEADY) < 0);
         host.number("NRestarts")
                 .filter(restarts -> restarts >= RESTARTS && node.status().isUp())
-                .ifPresent(restarts -> uptime.ifPresent(time -> complaints.add(Complaint.warning(
+                .ifPresent(restarts -> uptime.ifPresent(time -> complaints.add(DoctorFinding.warning(
                         "RESTARTS",
                         id,
                         "systemd has restarted the agent " + restarts + " times after failures, most recently "
@@ -177,7 +177,7 @@ final class HostChecks {
                 .map(old -> old.group(3) + " (" + HumanSize.of(Long.parseLong(old.group(2)) << 10) + ", "
                         + HumanDuration.of(Duration.ofSeconds(Math.max(0, Long.parseLong(old.group(1))))) + " old)")
                 .collect(Collectors.joining(", "));
-        complaints.add(Complaint.warning(
+        complaints.add(DoctorFinding.warning(
                 "OLD_DATA",
                 id,
                 "the disk is filling up and contains data that was set aside: " + each,
@@ -199,7 +199,7 @@ final class HostChecks {
         String age = host.number("disk_error_age")
                 .map(seconds -> HumanDuration.of(Duration.ofSeconds(seconds)) + " ago ")
                 .orElse("");
-        complaints.add(Complaint.failure(
+        complaints.add(DoctorFinding.failure(
                 "DISK_ERRORS",
                 id,
                 age + "the host's kernel reported: " + line,
@@ -208,19 +208,19 @@ final class HostChecks {
                 "WalErrors"));
     }
 
-    private Complaint inodes(HostFacts host, long percent) {
+    private DoctorFinding inodes(HostFacts host, long percent) {
         String remedy =
                 host.byHand().apply("du -x --inodes " + host.fact("mount").orElse("/") + " | sort -n | tail")
                         + "   # shows the directories with the most files";
         return percent < 100
-                ? Complaint.warning(
+                ? DoctorFinding.warning(
                         "INODES",
                         id,
                         percent + "% of the disk's inodes are in use",
                         "when inodes run out, no files can be created, even if disk space is free",
                         remedy,
                         "DataDiskFillsIn4Hours")
-                : Complaint.failure(
+                : DoctorFinding.failure(
                         "INODES",
                         id,
                         "the disk has no free inodes",
@@ -237,7 +237,7 @@ final class HostChecks {
         String user = host.fact("User").orElseThrow();
         NodeEntry entry = entry();
         String directory = entry.dataDirectory().toString();
-        complaints.add(Complaint.failure(
+        complaints.add(DoctorFinding.failure(
                         "DATA_OWNER",
                         id,
                         foreign.get() + " is owned by " + host.fact("owner").orElse("another user")
@@ -262,7 +262,7 @@ final class HostChecks {
                 .map(figures -> Math.round(figures.sum("jvm_memory_max_bytes", "area=\"heap\"")))
                 .filter(bytes -> bytes > 0);
         if (limit.isPresent() && heap.isPresent() && heap.get() * 4 > limit.get() * 3) {
-            complaints.add(Complaint.failure(
+            complaints.add(DoctorFinding.failure(
                     "MEMORY_LIMIT",
                     id,
                     "the heap can grow to " + HumanSize.of(heap.get()) + ", but the service's total memory limit is "
@@ -275,7 +275,7 @@ final class HostChecks {
     }
 
     /** Of all machines that were asked: two clocks that differ by more than asking can explain. */
-    static List<Complaint> clocks(List<NodeFacts> nodes) {
+    static List<DoctorFinding> clocks(List<NodeFacts> nodes) {
         List<NodeFacts> asked = nodes.stream()
                 .filter(node -> node.host().isPresent())
                 .sorted(Comparator.comparingDouble(HostChecks::clockOffset))
@@ -296,7 +296,7 @@ final class HostChecks {
                 .toArray(); // that of this machine is a witness, too
         double middle = all[all.length / 2];
         NodeFacts odd = clockOffset(fast) - middle > middle - clockOffset(slow) ? fast : slow;
-        return List.of(Complaint.warning(
+        return List.of(DoctorFinding.warning(
                 "CLOCKS",
                 null,
                 "the clock on " + fast.id() + " is " + HumanDuration.of(Duration.ofMillis(Math.round(apart * 1000)))

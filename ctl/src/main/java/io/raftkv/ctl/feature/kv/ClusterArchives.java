@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.RepositoryOption;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +23,8 @@ import java.util.Optional;
  */
 record ClusterArchives(
         Repository repository,
-        List<CatalogueEntry> all,
-        List<CatalogueEntry> present,
+        List<CatalogEntry> all,
+        List<CatalogEntry> present,
         KeyFileOption option,
         Optional<Path> configured,
         Optional<BackupKey> key) {
@@ -37,9 +37,9 @@ record ClusterArchives(
             return Optional.empty();
         }
         Repository repository = RepositoryOption.open(invocation, location.get());
-        List<CatalogueEntry> all = repository.catalogue().entries();
+        List<CatalogEntry> all = repository.catalogue().entries();
         List<String> clusters =
-                all.stream().map(CatalogueEntry::clusterId).distinct().toList();
+                all.stream().map(CatalogEntry::clusterId).distinct().toList();
         if (known.isEmpty() && clusters.size() > 1) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -63,7 +63,7 @@ record ClusterArchives(
                 file.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(file.get()))));
     }
 
-    private static List<CatalogueEntry> of(String cluster, List<CatalogueEntry> entries) {
+    private static List<CatalogEntry> of(String cluster, List<CatalogEntry> entries) {
         return entries.stream()
                 .filter(entry -> entry.clusterId().equals(cluster))
                 .toList();
@@ -84,7 +84,7 @@ record ClusterArchives(
     }
 
     /** An archive as a file on this machine. */
-    Path file(CatalogueEntry entry) throws IOException {
+    Path file(CatalogEntry entry) throws IOException {
         Path file = repository.file(entry);
         option.requireEncrypted(configured, List.of(file));
         return file;

@@ -26,9 +26,9 @@ final class DirectorySource implements RecordSource {
     private static final Pattern LEFT_BEHIND =
             Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
 
-    private record Found(Path file, String key) {}
+    private record SourceFile(Path file, String key) {}
 
-    private final List<Found> files = new ArrayList<>();
+    private final List<SourceFile> files = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private long totalBytes;
     private int position;
@@ -61,7 +61,7 @@ final class DirectorySource implements RecordSource {
                     skipped.add(relative + ": not a regular file");
                     return FileVisitResult.CONTINUE;
                 }
-                files.add(new Found(file, prefix + FileName.below(root, file)));
+                files.add(new SourceFile(file, prefix + FileNameDecoder.below(root, file)));
                 check(file, attributes.size());
                 totalBytes += attributes.size();
                 return FileVisitResult.CONTINUE;
@@ -95,7 +95,7 @@ final class DirectorySource implements RecordSource {
         if (position == files.size()) {
             return null;
         }
-        Found found = files.get(position++);
+        SourceFile found = files.get(position++);
         return new TransferRecord(
                 found.key().getBytes(StandardCharsets.UTF_8),
                 TextFile.bytes(found.file(), SizeLimits.VALUE_BYTES_MAX),

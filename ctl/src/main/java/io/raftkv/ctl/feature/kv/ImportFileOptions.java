@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyTtl;
 import java.util.Optional;
 
 /**
@@ -9,4 +9,4 @@ import java.util.Optional;
  * @param store whose export it is
  * @param leased what becomes of keys with a lease of etcd or a session of Consul, whose time no export has
  */
-record ImportFileOptions(Optional<SourceStore> store, KeyLife leased) {}
+record ImportFileOptions(Optional<SourceStore> store, KeyTtl leased) {}

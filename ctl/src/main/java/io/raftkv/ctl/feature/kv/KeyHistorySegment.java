@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.kv;
 
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.util.List;
 
 /**
@@ -10,4 +10,4 @@ import java.util.List;
  * @param living whether the log of the node follows
  * @param last whether it leads to the end of the time that is asked for
  */
-record KeyHistorySegment(long epoch, List<CatalogueEntry> archives, boolean living, boolean last) {}
+record KeyHistorySegment(long epoch, List<CatalogEntry> archives, boolean living, boolean last) {}

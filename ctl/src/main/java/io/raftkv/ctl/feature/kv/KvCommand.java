@@ -2,17 +2,17 @@ package io.raftkv.ctl.feature.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.client.KeyLife;
 import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.base.client.StoredEntry;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
@@ -24,9 +24,9 @@ import io.raftkv.ctl.cli.Redacted;
 import io.raftkv.ctl.feature.kv.KvCommand.KvGetCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvListCommand;
 import io.raftkv.ctl.feature.kv.KvCommand.KvPutCommand;
-import io.raftkv.ctl.service.keys.KeyPages;
+import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
-import io.raftkv.ctl.service.keys.TimedWrites;
+import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -110,15 +110,15 @@ public final class KvCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             String base64 = Base64.getEncoder().encodeToString(entry.value());
-            KeyLife life = entry.life();
-            Long left = life instanceof KeyLife.Timed timed ? timed.leftMillis() : null;
-            String session = life instanceof KeyLife.OfSession bound ? bound.id() : null;
-            Table table = life.equals(KeyLife.PERMANENT)
+            KeyTtl life = entry.life();
+            Long left = life instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
+            String session = life instanceof KeyTtl.OfSession bound ? bound.id() : null;
+            Table table = life.equals(KeyTtl.PERMANENT)
                     ? Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size)
-                    : Table.withHeadings("KEY", "REVISION", "SIZE", LifeWords.HEADING)
-                            .row(key.text(), entry.revision(), size, LifeWords.of(life));
+                    : Table.withHeadings("KEY", "REVISION", "SIZE", ExpiryFormat.HEADING)
+                            .row(key.text(), entry.revision(), size, ExpiryFormat.of(life));
             Value value = new Value(key.text(), base64, "base64", entry.revision(), size, left, session);
-            invocation.print(Report.of("KeyValue", value).table(table).name(key.text()));
+            invocation.print(CommandReport.of("KeyValue", value).table(table).name(key.text()));
             return ExitCode.OK;
         }
 
@@ -179,11 +179,11 @@ public final class KvCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            KeyLife life = TimedWrites.option("--ttl", ttl);
+            KeyTtl life = TtlSupportCheck.option("--ttl", ttl);
             byte[] content = content(invocation);
             String ends =
-                    life.ttl().map(time -> "  expires " + LifeWords.of(life)).orElse("");
-            TimedWrites timed = new TimedWrites(
+                    life.ttl().map(time -> "  expires " + ExpiryFormat.of(life)).orElse("");
+            TtlSupportCheck timed = new TtlSupportCheck(
                     invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
@@ -196,9 +196,10 @@ public final class KvCommand extends GroupCommand {
             timed.begin();
             long revision = invocation.client().put(key.bytes(), content, when, life.ttl());
             Long ttlMillis = life.ttl().map(Duration::toMillis).orElse(null);
-            invocation.print(Report.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
-                    .line(key.text(), "  revision ", revision, ends)
-                    .name(key.text()));
+            invocation.print(
+                    CommandReport.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
+                            .line(key.text(), "  revision ", revision, ends)
+                            .name(key.text()));
             return ExitCode.OK;
         }
 
@@ -281,7 +282,7 @@ public final class KvCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
             }
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
-            int page = KeyPages.firstPage(withValues);
+            int page = KeyPager.firstPage(withValues);
             KeyQuery query = new KeyQuery(
                     KeyPrefix.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
@@ -291,12 +292,12 @@ public final class KvCommand extends GroupCommand {
                     stale,
                     limit > 0 ? (int) Math.min(limit, page) : page,
                     Optional.empty());
-            KeyPages pages = new KeyPages(invocation.client(), query, limit);
+            KeyPager pages = new KeyPager(invocation.client(), query, limit);
             List<JsonNode> keys = new ArrayList<>();
             for (Optional<JsonNode> next = pages.next(); next.isPresent(); next = pages.next()) {
                 keys.add(next.get());
             }
-            Report report = Report.of("KeyList", new Keys(keys, keys.size()));
+            CommandReport report = CommandReport.of("KeyList", new Keys(keys, keys.size()));
             if (withValues) {
                 report.table(table(keys));
             }
@@ -318,11 +319,11 @@ public final class KvCommand extends GroupCommand {
             for (JsonNode each : keys) {
                 KeyRecord item = KeyRecord.parse(each);
                 String size = HumanSize.of(item.value().length);
-                rows.add(new Object[] {each.path("key").asText(), item.revision(), size, LifeWords.of(item.life())});
-                anyEnds |= !item.life().equals(KeyLife.PERMANENT);
+                rows.add(new Object[] {each.path("key").asText(), item.revision(), size, ExpiryFormat.of(item.life())});
+                anyEnds |= !item.life().equals(KeyTtl.PERMANENT);
             }
             Column[] columns = {
-                Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(LifeWords.HEADING)
+                Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(ExpiryFormat.HEADING)
             };
             int shown = anyEnds ? columns.length : columns.length - 1;
             Table table = Table.of(Arrays.copyOf(columns, shown));

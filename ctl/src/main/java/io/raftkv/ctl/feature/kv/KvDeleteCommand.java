@@ -6,8 +6,8 @@ import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -80,7 +80,7 @@ final class KvDeleteCommand extends CtlCommand {
             return;
         }
         boolean existed = delete(invocation.client());
-        invocation.print(Report.of("KeyDeleted", new KeyDeleted(key, existed))
+        invocation.print(CommandReport.of("KeyDeleted", new KeyDeleted(key, existed))
                 .line(key, existed ? "  deleted" : "  no such key existed")
                 .name(key));
         if (!existed && !base64) {
@@ -117,7 +117,7 @@ final class KvDeleteCommand extends CtlCommand {
         long count = deletion.count();
         String matching = "with the prefix '" + prefix + "'";
         Plan plan = new Plan(
-                "Delete " + LifeWords.keys(count, matching, matching) + " in "
+                "Delete " + ExpiryFormat.keys(count, matching, matching) + " in "
                         + invocation.context().name(),
                 count == 0 ? List.of() : List.of("delete the keys " + deletion.range()),
                 count == 0
@@ -129,8 +129,8 @@ final class KvDeleteCommand extends CtlCommand {
             return;
         }
         long deleted = count == 0 ? 0 : deletion.run();
-        invocation.print(Report.of("KeysDeleted", new KeysDeleted(prefix, deleted))
-                .line("deleted " + LifeWords.keys(deleted, matching, matching))
+        invocation.print(CommandReport.of("KeysDeleted", new KeysDeleted(prefix, deleted))
+                .line("deleted " + ExpiryFormat.keys(deleted, matching, matching))
                 .name(String.valueOf(deleted)));
     }
 }

@@ -4,20 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.client.KeyQuery;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
-import io.raftkv.ctl.base.output.VisibleText;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.base.output.TerminalEscaper;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
-import io.raftkv.ctl.service.keys.KeyPages;
+import io.raftkv.ctl.service.keys.KeyPager;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,17 +71,17 @@ final class KvExportCommand extends CtlCommand {
             description = "Export only keys with this prefix. With --dir, the prefix is removed from the file names.")
     private String prefix;
 
-    private record Refused(String key, String reason) {}
+    private record RejectedKey(String key, String reason) {}
 
     /**
      * @param withTtl how many of the exported keys have one
      * @param ofSessions keys that were left out
      */
-    private record Summary(long exported, long bytes, List<Refused> refused, long withTtl, long ofSessions) {}
+    private record Summary(long exported, long bytes, List<RejectedKey> refused, long withTtl, long ofSessions) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(HomePath.of(file))) {
+        if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(TildeExpander.of(file))) {
             invocation.say(
                     "'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
             prefix = file;
@@ -89,21 +89,21 @@ final class KvExportCommand extends CtlCommand {
         } else if (file != null && directory != null) {
             invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
         }
-        KeyQuery query = KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPages.firstPage(true));
-        KeyPages pages = new KeyPages(invocation.client(), query, 0);
+        KeyQuery query = KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPager.firstPage(true));
+        KeyPager pages = new KeyPager(invocation.client(), query, 0);
         boolean toStdout = directory == null && (file == null || file.equals("-"));
         Summary summary;
-        try (Progress progress = invocation.output().progress("export", 0)) {
+        try (ProgressBar progress = invocation.output().progress("export", 0)) {
             summary = toStdout
                     ? toLines(
                             pages, NdjsonTarget.to(invocation.output().console().out()), progress)
                     : directory != null ? toTree(pages, progress) : toFile(invocation, pages, progress);
         }
-        for (Refused refused : summary.refused()) {
+        for (RejectedKey refused : summary.refused()) {
             invocation.warn(refused.key() + ": " + refused.reason());
         }
         if (directory != null && summary.withTtl() > 0) {
-            invocation.warn(LifeWords.keys(summary.withTtl(), "has", "have")
+            invocation.warn(ExpiryFormat.keys(summary.withTtl(), "has", "have")
                     + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
                     + " --dir");
         }
@@ -113,13 +113,14 @@ final class KvExportCommand extends CtlCommand {
         if (toStdout) {
             invocation.say(words);
         } else {
-            invocation.print(Report.of("ExportSummary", summary).line(words).name(String.valueOf(summary.exported())));
+            invocation.print(
+                    CommandReport.of("ExportSummary", summary).line(words).name(String.valueOf(summary.exported())));
         }
         return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private Summary toFile(Invocation invocation, KeyPages pages, Progress progress) throws IOException {
-        try (NdjsonTarget target = NdjsonTarget.file(HomePath.of(file));
+    private Summary toFile(Invocation invocation, KeyPager pages, ProgressBar progress) throws IOException {
+        try (NdjsonTarget target = NdjsonTarget.file(TildeExpander.of(file));
                 InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> {
                     target.discard();
                     return "interrupted: " + file + " was not written; run the command again";
@@ -130,7 +131,7 @@ final class KvExportCommand extends CtlCommand {
         }
     }
 
-    private static Summary toLines(KeyPages pages, NdjsonTarget target, Progress progress) throws IOException {
+    private static Summary toLines(KeyPager pages, NdjsonTarget target, ProgressBar progress) throws IOException {
         Summary summary = copy(pages, progress, "keys", item -> {
             target.write(item);
             return Optional.empty();
@@ -139,7 +140,7 @@ final class KvExportCommand extends CtlCommand {
         return summary;
     }
 
-    private Summary toTree(KeyPages pages, Progress progress) throws IOException {
+    private Summary toTree(KeyPager pages, ProgressBar progress) throws IOException {
         DirectoryTarget target = new DirectoryTarget(directory, prefix == null ? "" : prefix);
         return copy(pages, progress, "files", item -> target.write(item.key(), item.value()));
     }
@@ -150,8 +151,8 @@ final class KvExportCommand extends CtlCommand {
     }
 
     /** @param unit what the progress counts */
-    private static Summary copy(KeyPages pages, Progress progress, String unit, Target target) throws IOException {
-        List<Refused> refused = new ArrayList<>();
+    private static Summary copy(KeyPager pages, ProgressBar progress, String unit, Target target) throws IOException {
+        List<RejectedKey> refused = new ArrayList<>();
         long count = 0;
         long bytes = 0;
         long withTtl = 0;
@@ -164,7 +165,7 @@ final class KvExportCommand extends CtlCommand {
             }
             Optional<String> problem = target.write(item);
             if (problem.isPresent()) {
-                refused.add(new Refused(new String(item.key(), StandardCharsets.UTF_8), problem.get()));
+                refused.add(new RejectedKey(new String(item.key(), StandardCharsets.UTF_8), problem.get()));
                 continue;
             }
             count++;
@@ -239,7 +240,7 @@ final class KvExportCommand extends CtlCommand {
                 Files.write(file, value);
                 return Optional.empty();
             } catch (FileSystemException e) {
-                throw new IOException("cannot write " + file + ": " + ProblemWords.reason(e), e);
+                throw new IOException("cannot write " + file + ": " + ErrorMessages.reason(e), e);
             }
         }
     }
@@ -269,7 +270,7 @@ final class KvExportCommand extends CtlCommand {
 
         public void write(KeyRecord item) throws IOException {
             String line = Json.mapper().writeValueAsString(item.toJson());
-            out.write(VisibleText.ofMessage(line).getBytes(StandardCharsets.UTF_8));
+            out.write(TerminalEscaper.ofMessage(line).getBytes(StandardCharsets.UTF_8));
             out.write('\n');
         }
 

@@ -5,11 +5,11 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.HumanTime;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -18,9 +18,9 @@ import io.raftkv.ctl.cli.KeyFileOption;
 import io.raftkv.ctl.cli.KeyPrefix;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
-import io.raftkv.ctl.feature.kv.FoundChanges.Gap;
-import io.raftkv.ctl.feature.kv.FoundChanges.Item;
-import io.raftkv.ctl.feature.kv.FoundChanges.KeyEvent;
+import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
+import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
+import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyHistoryItem;
 import io.raftkv.ctl.service.repository.BackupChains;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
@@ -106,12 +106,12 @@ final class KvHistoryCommand extends CtlCommand {
     @Mixin
     private WorkDirectoryOption workDirectory;
 
-    private record History(String since, String until, List<KeyEvent> changes, List<ShownGap> gaps, long leftOut) {}
+    private record History(String since, String until, List<KeyEvent> changes, List<GapView> gaps, long leftOut) {}
 
     /** @param reason {@code null} if no backup was made that could tell */
-    private record ShownGap(String from, String to, String reason) {
-        static ShownGap of(Gap gap) {
-            return new ShownGap(gap.from().toString(), gap.to().toString(), gap.reason());
+    private record GapView(String from, String to, String reason) {
+        static GapView of(Gap gap) {
+            return new GapView(gap.from().toString(), gap.to().toString(), gap.reason());
         }
     }
 
@@ -136,10 +136,10 @@ final class KvHistoryCommand extends CtlCommand {
         }
         KeyHistoryQuery query = new KeyHistoryQuery(words(invocation.output().format()), from, to, until == null);
         Path directory = workDirectory.choose(invocation);
-        HistorySources sources = HistorySources.find(invocation, repository, keyFile);
-        FoundChanges found = new FoundChanges(limit);
-        boolean whole = HistoryReading.run(invocation, sources, query, directory, found);
-        List<Item> items = found.items();
+        KeyHistorySources sources = KeyHistorySources.find(invocation, repository, keyFile);
+        KeyHistoryBuffer found = new KeyHistoryBuffer(limit);
+        boolean whole = KeyHistoryReader.run(invocation, sources, query, directory, found);
+        List<KeyHistoryItem> items = found.items();
         invocation.print(report(query, found, items));
         if (found.leftOut() > 0) {
             invocation.say(
@@ -173,7 +173,7 @@ final class KvHistoryCommand extends CtlCommand {
         return words;
     }
 
-    private Report report(KeyHistoryQuery query, FoundChanges found, List<Item> items) {
+    private CommandReport report(KeyHistoryQuery query, KeyHistoryBuffer found, List<KeyHistoryItem> items) {
         List<KeyEvent> changes = new ArrayList<>();
         List<Column> columns = new ArrayList<>(List.of(
                 Column.left("TIME"),
@@ -186,7 +186,7 @@ final class KvHistoryCommand extends CtlCommand {
             columns.add(Column.left("VALUE"));
         }
         Table table = Table.of(columns.toArray(Column[]::new));
-        for (Item item : items) {
+        for (KeyHistoryItem item : items) {
             if (item instanceof KeyEvent event) {
                 changes.add(event);
                 table.row(cells(event));
@@ -203,9 +203,9 @@ final class KvHistoryCommand extends CtlCommand {
                 query.since().toString(),
                 query.until().toString(),
                 changes,
-                found.gaps().stream().map(ShownGap::of).toList(),
+                found.gaps().stream().map(GapView::of).toList(),
                 found.leftOut());
-        Report report = Report.of("KeyHistory", history);
+        CommandReport report = CommandReport.of("KeyHistory", history);
         if (!table.isEmpty()) {
             report.table(table);
         }
@@ -223,7 +223,7 @@ final class KvHistoryCommand extends CtlCommand {
         cells.add(event.isEarlier() ? "earlier" : event.time() == null ? "in between" : event.time());
         cells.add(event.index());
         cells.add(event.revision());
-        cells.add(event.change() + (event.cause() == null ? "" : " " + LifeWords.ofCause(event.cause())));
+        cells.add(event.change() + (event.cause() == null ? "" : " " + ExpiryFormat.ofCause(event.cause())));
         cells.add(event.sizeBytes() == null ? null : HumanSize.of(event.sizeBytes()));
         cells.add(event.isText() ? event.key() : "base64:" + event.key());
         if (values) {
@@ -248,7 +248,7 @@ final class KvHistoryCommand extends CtlCommand {
     }
 
     /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
-    private Optional<String> wayBack(Invocation invocation, List<Item> items, HistorySources sources) {
+    private Optional<String> wayBack(Invocation invocation, List<KeyHistoryItem> items, KeyHistorySources sources) {
         boolean anyEnded = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
         String lost = "the last change" + (anyEnded ? " by a client" : "");
         for (int i = items.size() - 1; i >= 0; i--) {
@@ -267,7 +267,7 @@ final class KvHistoryCommand extends CtlCommand {
     }
 
     /** Decided as {@code restore keys} does: what no backup has yet is backed up first. */
-    private static Optional<String> notCovered(Instant time, HistorySources sources) {
+    private static Optional<String> notCovered(Instant time, KeyHistorySources sources) {
         if (sources.archives().isEmpty()) {
             return sources.unreachable()
                     .map(CtlException::getMessage)
@@ -285,7 +285,7 @@ final class KvHistoryCommand extends CtlCommand {
     }
 
     /** Means the same cluster and repository as this command. */
-    private String restoreLine(Invocation invocation, KeyEvent event, Instant before, HistorySources sources) {
+    private String restoreLine(Invocation invocation, KeyEvent event, Instant before, KeyHistorySources sources) {
         List<String> words = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
         boolean likeAnOption = event.key().startsWith("-");
         if (!likeAnOption) {

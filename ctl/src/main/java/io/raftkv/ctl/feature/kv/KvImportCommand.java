@@ -1,20 +1,20 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyRecord;
-import io.raftkv.ctl.service.keys.TimedWrites;
+import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ final class KvImportCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         try (RecordSource source = source(invocation)) {
-            if (source instanceof CheckedFile checked) {
+            if (source instanceof ValidatedImportFile checked) {
                 checked.losses().forEach(invocation::warn);
             }
             if (change.dryRun()) {
@@ -107,12 +107,14 @@ final class KvImportCommand extends CtlCommand {
                 invocation.warn(
                         include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
             }
-            TtlKeySummary expiring = source instanceof CheckedFile checked ? checked.timed() : TtlKeySummary.NONE;
-            TimedWrites timed = new TimedWrites(invocation::client, invocation.output(), expiring.first());
+            TtlKeySummary expiring =
+                    source instanceof ValidatedImportFile checked ? checked.timed() : TtlKeySummary.NONE;
+            TtlSupportCheck timed = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {
-                consequences.add(LifeWords.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
+                consequences.add(
+                        ExpiryFormat.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
             }
             consequences.addAll(timed.consequences());
             Plan plan = new Plan(
@@ -124,8 +126,8 @@ final class KvImportCommand extends CtlCommand {
                 return ExitCode.OK;
             }
             timed.begin();
-            try (Progress progress = invocation.output().progress("import", source.totalBytes());
-                    KeyImport copy = new KeyImport(invocation.client(), progress, skipExisting);
+            try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
+                    KeyImporter copy = new KeyImporter(invocation.client(), progress, skipExisting);
                     InterruptHook ignored = InterruptHook.tell(
                             invocation.output(),
                             () -> "interrupted after " + copy.written()
@@ -153,7 +155,7 @@ final class KvImportCommand extends CtlCommand {
         if (oversized > 0 && limits.confirmed()) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    LifeWords.keys(oversized, "is", "are") + " too large to be imported",
+                    ExpiryFormat.keys(oversized, "is", "are") + " too large to be imported",
                     "raise the limit on all nodes, or remove these keys from the input");
         }
     }
@@ -173,15 +175,16 @@ final class KvImportCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
         ImportFileOptions told =
-                new ImportFileOptions(Optional.ofNullable(from), TimedWrites.option("--lease-ttl", leaseTtl));
+                new ImportFileOptions(Optional.ofNullable(from), TtlSupportCheck.option("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(
                         ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
-            return CheckedFile.keep("stdin", invocation.output().console().in(), told);
+            return ValidatedImportFile.keep(
+                    "stdin", invocation.output().console().in(), told);
         }
-        return CheckedFile.open(HomePath.of(file), told);
+        return ValidatedImportFile.open(TildeExpander.of(file), told);
     }
 
     private String name() {
@@ -189,7 +192,7 @@ final class KvImportCommand extends CtlCommand {
     }
 
     private static long count(RecordSource source) {
-        return source instanceof DirectorySource tree ? tree.fileCount() : ((CheckedFile) source).count();
+        return source instanceof DirectorySource tree ? tree.fileCount() : ((ValidatedImportFile) source).count();
     }
 
     private static String contents(RecordSource source) {
@@ -220,9 +223,9 @@ final class KvImportCommand extends CtlCommand {
         return summary.failed().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static Report report(ImportSummary summary) {
+    private static CommandReport report(ImportSummary summary) {
         double seconds = Math.max(summary.durationMs(), 1) / 1000.0;
-        return Report.of("ImportSummary", summary)
+        return CommandReport.of("ImportSummary", summary)
                 .line(
                         "imported " + summary.written() + " keys",
                         summary.existing() > 0 ? ", " + summary.existing() + " already existed" : "",

@@ -4,9 +4,9 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.WatchChange;
 import io.raftkv.ctl.base.client.WatchBookmark;
 import io.raftkv.ctl.base.client.WatchStreamQuery;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChildCommand;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -57,8 +57,8 @@ final class KvWatchCommand extends CtlCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description =
-                    "Command and arguments to run, after '--'. " + Reaction.REVISION + " is set in its environment.")
+            description = "Command and arguments to run, after '--'. " + WatchHandler.REVISION
+                    + " is set in its environment.")
     private List<String> command = List.of();
 
     @Option(
@@ -104,7 +104,8 @@ final class KvWatchCommand extends CtlCommand {
     private void show(Invocation invocation) throws IOException {
         OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
         boolean values = invocation.output().format() != OutputFormat.NAME;
-        try (KeyWatch watch = new KeyWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
+        try (ReconnectingWatch watch =
+                new ReconnectingWatch(invocation, new WatchStreamQuery(prefix, start, initial, values))) {
             WatchBookmark bookmark = watch.next();
             announce(invocation);
             for (; ; bookmark = watch.next()) {
@@ -125,9 +126,9 @@ final class KvWatchCommand extends CtlCommand {
     }
 
     private void react(Invocation invocation, List<String> program) throws IOException {
-        try (Reaction reaction = new Reaction(invocation, new ChildCommand(program, invocation));
-                KeyWatch watch =
-                        new KeyWatch(invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
+        try (WatchHandler reaction = new WatchHandler(invocation, new ChildCommand(program, invocation));
+                ReconnectingWatch watch = new ReconnectingWatch(
+                        invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
             reaction.begin(first);
@@ -156,8 +157,8 @@ final class KvWatchCommand extends CtlCommand {
                         "raftkvctl kv watch PREFIX -- COMMAND"));
     }
 
-    private static Report report(WatchBookmark bookmark) {
-        Report report = Report.of("KeysChanged", bookmark);
+    private static CommandReport report(WatchBookmark bookmark) {
+        CommandReport report = CommandReport.of("KeysChanged", bookmark);
         if (bookmark.reset()) {
             report.line(
                     bookmark.revision(),
@@ -166,7 +167,7 @@ final class KvWatchCommand extends CtlCommand {
         }
         for (WatchChange change : bookmark.changes()) {
             String key = change.keyEncoding() == null ? change.key() : "base64:" + change.key();
-            String cause = change.cause() == null ? "" : "  " + LifeWords.ofCause(change.cause());
+            String cause = change.cause() == null ? "" : "  " + ExpiryFormat.ofCause(change.cause());
             report.line(change.revision(), "  ", "%-6s".formatted(change.op()), "  ", key, value(change), cause);
             report.name(change.key());
         }

@@ -11,7 +11,7 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.SourceNode;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.backup.TemporaryPlace;
+import io.raftkv.ctl.service.backup.TemporaryRestoreDirectory;
 import io.raftkv.disk.LocalDisk;
 import io.raftkv.snapshot.FileDigest;
 import java.io.IOException;
@@ -76,7 +76,7 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
     void fetch(Optional<Continuation> after, boolean past, Path file, BackupProgress progress) throws IOException {
         BackupTransferOptions terms = new BackupTransferOptions(!led, 0);
         try (BackupStream stream = past && after.isEmpty() ? agent.pastBackup(terms) : agent.backup(terms, after)) {
-            TemporaryPlace.requireRoom(file.getParent(), 2 * stream.contentBytes());
+            TemporaryRestoreDirectory.requireRoom(file.getParent(), 2 * stream.contentBytes());
             try (OutputStream target = Files.newOutputStream(file)) {
                 stream.copyTo(target, done -> progress.progress(done, Math.max(done, stream.contentBytes())));
             }

@@ -15,7 +15,7 @@ import io.raftkv.ctl.base.client.KeyQuery;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ final class PrefixDeletion {
 
     /** Counts the keys. Call this once, and the other methods only if it found a key. */
     long count() {
-        try (Progress progress = output.waiting("count")) {
+        try (ProgressBar progress = output.waiting("count")) {
             scan(keys -> {
                 first = count == 0 ? keys.get(0) : first;
                 last = keys.get(keys.size() - 1);
@@ -75,7 +75,7 @@ final class PrefixDeletion {
      */
     long run() {
         String remedy = "repeat the command to delete the rest";
-        try (Progress progress = output.waiting("delete");
+        try (ProgressBar progress = output.waiting("delete");
                 InterruptHook ignored =
                         InterruptHook.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
             scan(keys -> {

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
 import io.raftkv.api.node.ConfigResponse;
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.keys.KeyRecord;
@@ -25,8 +25,8 @@ record SizeLimits(long keyBytes, long valueBytes, boolean confirmed) {
         try {
             ConfigResponse config = invocation.client().config();
             return new SizeLimits(
-                    config.value(KEY_SETTING).map(Values::sizeBytes).orElse(DEFAULTS.keyBytes),
-                    config.value(VALUE_SETTING).map(Values::sizeBytes).orElse(DEFAULTS.valueBytes),
+                    config.value(KEY_SETTING).map(ValueParsers::sizeBytes).orElse(DEFAULTS.keyBytes),
+                    config.value(VALUE_SETTING).map(ValueParsers::sizeBytes).orElse(DEFAULTS.valueBytes),
                     true);
         } catch (CtlException unavailable) {
             return DEFAULTS;

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.service.keys.KeyRecord;
 import io.raftkv.ctl.service.keys.LosslessUtf8;
 import io.raftkv.util.Check;
@@ -24,12 +24,12 @@ public enum SourceStore {
             case RAFTKV -> KeyRecord.parse(record);
             case ETCD -> {
                 Check.argument(record.has("mod_revision"), "not an etcd record: it has no mod_revision");
-                yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0, KeyLife.PERMANENT);
+                yield new KeyRecord(base64(record, "key"), base64(record, "value"), 0, KeyTtl.PERMANENT);
             }
             case CONSUL -> {
                 Check.argument(record.has("flags"), "not a Consul record: it has no flags");
                 byte[] key = LosslessUtf8.encode(record.path("key").asText(""));
-                yield new KeyRecord(key, base64(record, "value"), 0, KeyLife.PERMANENT);
+                yield new KeyRecord(key, base64(record, "value"), 0, KeyTtl.PERMANENT);
             }
         };
     }

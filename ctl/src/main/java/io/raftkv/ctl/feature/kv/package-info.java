@@ -6,11 +6,11 @@
  * export reads pages, each of them one consistent point. Keys become file names only when they cannot leave the target
  * directory.
  *
- * <p>{@link io.raftkv.ctl.feature.kv.KvHistoryCommand} tells what happened to keys. {@link io.raftkv.ctl.feature.kv.HistoryPlan} decides
- * which backups to read, and when the log of a node takes over; {@link io.raftkv.ctl.feature.kv.HistoryReading} has the agent's
+ * <p>{@link io.raftkv.ctl.feature.kv.KvHistoryCommand} tells what happened to keys. {@link io.raftkv.ctl.feature.kv.KeyHistoryPlan} decides
+ * which backups to read, and when the log of a node takes over; {@link io.raftkv.ctl.feature.kv.KeyHistoryReader} has the agent's
  * offline program replay one after the other.
  *
- * <p>{@link io.raftkv.ctl.feature.kv.KvWatchCommand} shows changes as they happen. {@link io.raftkv.ctl.feature.kv.KeyWatch} follows them from
- * node to node, and {@link io.raftkv.ctl.feature.kv.Reaction} runs the user's command after them.
+ * <p>{@link io.raftkv.ctl.feature.kv.KvWatchCommand} shows changes as they happen. {@link io.raftkv.ctl.feature.kv.ReconnectingWatch} follows them from
+ * node to node, and {@link io.raftkv.ctl.feature.kv.WatchHandler} runs the user's command after them.
  */
 package io.raftkv.ctl.feature.kv;

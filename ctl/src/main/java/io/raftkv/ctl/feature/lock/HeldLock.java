@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.lock;
 import io.raftkv.ctl.base.client.LockEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -11,19 +11,19 @@ import java.util.concurrent.TimeUnit;
 final class HeldLock implements AutoCloseable {
     private final String key;
     private final long fence;
-    private final Session session;
-    private final AnyNode nodes;
-    private final Timing timing;
+    private final LockSession session;
+    private final HedgedLockClient nodes;
+    private final LockTimeouts timing;
     private final Thread looker;
     private volatile String taken;
 
-    HeldLock(String key, long fence, Session session, AnyNode nodes, Timing timing) {
+    HeldLock(String key, long fence, LockSession session, HedgedLockClient nodes, LockTimeouts timing) {
         this.key = key;
         this.fence = fence;
         this.session = session;
         this.nodes = nodes;
         this.timing = timing;
-        this.looker = Daemon.start("key", this::keepLooking);
+        this.looker = DaemonThreads.start("key", this::keepLooking);
     }
 
     String key() {
@@ -78,7 +78,7 @@ final class HeldLock implements AutoCloseable {
                 return Optional.of("the key was deleted, or its session has ended");
             }
             return entry.filter(found -> found.revision() != fence)
-                    .map(found -> "it is now held by " + Claim.line(found.value()));
+                    .map(found -> "it is now held by " + HolderInfo.line(found.value()));
         } catch (CtlException outage) { // what that means is up to the renewals
             return Optional.empty();
         }

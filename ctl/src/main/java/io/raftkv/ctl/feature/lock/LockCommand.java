@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.lock;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.kv.SessionApi;
 import io.raftkv.ctl.base.client.Deadline;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.Output;
@@ -59,7 +59,7 @@ public final class LockCommand extends LeafCommand {
             index = "1..*",
             paramLabel = "COMMAND",
             description = "Command and arguments to run, after '--'. Its environment contains the lock's key in "
-                    + Supervision.KEY + " and the fencing token in " + Supervision.FENCE + ".")
+                    + CommandSupervisor.KEY + " and the fencing token in " + CommandSupervisor.FENCE + ".")
     private List<String> words = List.of();
 
     @Option(
@@ -91,24 +91,24 @@ public final class LockCommand extends LeafCommand {
     @Override
     protected int exitStatus(Invocation invocation) throws IOException {
         ChildCommand command = new ChildCommand(program(), invocation);
-        Timing timing = timing();
+        LockTimeouts timing = timing();
         Deadline patience = Deadline.in(patience());
         checkTheRest();
         String program = command.program().getFileName().toString();
-        Shell shell = Shell.find();
-        Claim claim =
-                Claim.of(PREFIX + name, Operator.of(invocation.environment()), program, Optional.ofNullable(value));
-        AnyNode nodes = new AnyNode(invocation.client(), timing.headStart());
+        DetachedShell shell = DetachedShell.find();
+        HolderInfo claim = HolderInfo.of(
+                PREFIX + name, OperatorIdentity.of(invocation.environment()), program, Optional.ofNullable(value));
+        HedgedLockClient nodes = new HedgedLockClient(invocation.client(), timing.headStart());
         Output output = invocation.output();
-        Acquisition acquisition = new Acquisition(nodes, timing, claim, invocation.timeout(), output);
-        try (Signals signals = new Signals()) {
+        LockAcquisition acquisition = new LockAcquisition(nodes, timing, claim, invocation.timeout(), output);
+        try (SignalInterceptor signals = new SignalInterceptor()) {
             try (HeldLock lock = acquisition.acquire(patience)) {
                 Optional<Integer> interrupted = signals.endOfWaiting();
                 if (interrupted.isPresent()) {
                     return interrupted.get();
                 }
                 signals.handleTerminalSignals();
-                return new Supervision(command, shell, lock, signals, output).await();
+                return new CommandSupervisor(command, shell, lock, signals, output).await();
             } catch (LockConflictException conflict) {
                 return giveUp(conflict, output);
             } catch (InterruptedException signal) {
@@ -125,7 +125,7 @@ public final class LockCommand extends LeafCommand {
 
     private int giveUp(LockConflictException conflict, Output output) {
         if (conflictStatus != 0) {
-            throw new HeldByAnotherException(conflict, conflictStatus);
+            throw new LockHeldException(conflict, conflictStatus);
         }
         output.detail(conflict.getMessage());
         return 0;
@@ -139,12 +139,12 @@ public final class LockCommand extends LeafCommand {
                         "raftkvctl lock NAME -- COMMAND"));
     }
 
-    private Timing timing() {
+    private LockTimeouts timing() {
         Duration time = ttl == null ? SessionApi.SESSION_TTL_DEFAULT : duration("--ttl", ttl);
         require(
                 time.compareTo(SessionApi.TTL_MIN) >= 0 && time.compareTo(SessionApi.SESSION_TTL_MAX) <= 0,
                 "--ttl must be from 1s to 10m; it does not limit how long the command runs");
-        return new Timing(time);
+        return new LockTimeouts(time);
     }
 
     private Duration patience() {
@@ -183,12 +183,12 @@ public final class LockCommand extends LeafCommand {
     }
 
     /** Ends raftkvctl with the status that the user has chosen. */
-    private static final class HeldByAnotherException extends CtlException {
+    private static final class LockHeldException extends CtlException {
         private static final long serialVersionUID = 1L;
 
         private final int status;
 
-        HeldByAnotherException(LockConflictException conflict, int status) {
+        LockHeldException(LockConflictException conflict, int status) {
             super(
                     ExitCode.LOCKED,
                     conflict.getMessage(),

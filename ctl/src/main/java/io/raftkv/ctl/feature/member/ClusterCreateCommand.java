@@ -3,27 +3,27 @@ package io.raftkv.ctl.feature.member;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.client.Endpoint;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentInstallation;
 import io.raftkv.ctl.base.host.AgentPackage;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
-import io.raftkv.ctl.base.host.Software;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValues;
 import io.raftkv.ctl.service.config.ConfigEdit;
 import io.raftkv.ctl.service.credentials.ClusterCertificates;
-import io.raftkv.ctl.service.credentials.ClusterSecret;
+import io.raftkv.ctl.service.credentials.JwtSecret;
 import io.raftkv.ctl.service.credentials.NodeTlsSettings;
-import io.raftkv.ctl.service.credentials.Protection;
+import io.raftkv.ctl.service.credentials.SecurityMode;
 import io.raftkv.tls.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class ClusterCreateCommand extends CtlCommand {
         requireTlsNames(closed);
         AgentPackage agent = AgentPackage.of(file);
         List<NodeEntry> nodes = nodes(closed);
-        GivenValue.parse(() -> ClusterKind.context(name, nodes));
+        OptionValues.parse(() -> ClusterLifecycleOperation.context(name, nodes));
         Optional<Context> known = invocation.contextStore().writable().context(name);
         if (known.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!closed)))
                 .isPresent()) {
@@ -124,7 +124,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 List.of(),
                 remarks(invocation, nodes, closed),
                 closed ? new SecureBootstrapOptions(tlsNames) : null);
-        return new ClusterKind(invocation).carryOut(wanted, change);
+        return new ClusterLifecycleOperation(invocation).carryOut(wanted, change);
     }
 
     private void requireTlsNames(boolean closed) {
@@ -155,7 +155,7 @@ final class ClusterCreateCommand extends CtlCommand {
             boolean bare = host.matches("[0-9a-fA-F:]*:[0-9a-fA-F:]*:[0-9a-fA-F:]*"); // IPv6 without its brackets
             Endpoint http =
                     Endpoint.parse((secure ? "https://" : "") + (bare ? "[" + host + "]" : host) + ":" + HTTP_PORT);
-            nodes.add(NewMachine.entry(id, http, target));
+            nodes.add(NewHostOptions.entry(id, http, target));
         }
         return nodes;
     }
@@ -216,13 +216,13 @@ final class ClusterCreateCommand extends CtlCommand {
     private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean closed)
             throws IOException {
         List<JoiningNode> arrivals = new ArrayList<>();
-        try (Progress progress = invocation.output().waiting("checking the hosts")) {
+        try (ProgressBar progress = invocation.output().waiting("checking the hosts")) {
             for (NodeEntry node : nodes) {
                 progress.note(node.id());
                 look(invocation, node, nodes);
             }
             if (closed) {
-                ClusterSecret.forAll(invocation.hosts(), nodes).requireReady();
+                JwtSecret.forAll(invocation.hosts(), nodes).requireReady();
             }
             for (NodeEntry node : nodes) {
                 progress.note("copying " + agent.name() + " to " + node.id());
@@ -234,18 +234,18 @@ final class ClusterCreateCommand extends CtlCommand {
 
     private static void look(Invocation invocation, NodeEntry entry, List<NodeEntry> nodes) throws IOException {
         Host host = invocation.hosts().host(entry);
-        Node node = invocation.cluster().node(entry);
-        MachineSurvey survey = new MachineSurvey(host);
+        ManagedNode node = invocation.cluster().node(entry);
+        HostPreflightChecks survey = new HostPreflightChecks(host);
         survey.requireAccess();
         survey.requireIdle(node.service());
-        MachineSurvey.requireWayFrom(
+        HostPreflightChecks.requireWayFrom(
                 host,
                 nodes.stream()
                         .flatMap(other -> List.of(address(other, RAFT_PORT), address(other, HTTP_PORT)).stream())
                         .toList());
         survey.requireSameTime(invocation.hosts().host(nodes.get(0)));
         survey.requireRoom(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
-        if (MemberPlanner.hasData(node)) {
+        if (MemberChangePlanner.hasData(node)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     entry.id() + ": " + entry.dataDirectory() + " already contains data",
@@ -259,7 +259,7 @@ final class ClusterCreateCommand extends CtlCommand {
 
     private JoiningNode arrival(
             Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean closed) {
-        Software software = invocation.hosts().service(node).software();
+        AgentInstallation software = invocation.hosts().service(node).software();
         String before = software.installed().orElse(null);
         String mark = software.bring(agent, COPY_MAX);
         boolean founds = node.equals(nodes.get(0));
@@ -282,8 +282,8 @@ final class ClusterCreateCommand extends CtlCommand {
                 requireClosable(software, mark);
             }
             ClusterCertificates certificates = invocation.certificates(name);
-            edits.addAll(Protection.OPEN.editsTo(
-                    Protection.CLOSED,
+            edits.addAll(SecurityMode.OPEN.editsTo(
+                    SecurityMode.CLOSED,
                     new NodeTlsSettings(
                             certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
         }
@@ -299,7 +299,7 @@ final class ClusterCreateCommand extends CtlCommand {
                 new AgentInstallSpec(mark, agent.name(), before, null, null, edits));
     }
 
-    private static void requireClosable(Software software, String mark) {
+    private static void requireClosable(AgentInstallation software, String mark) {
         try {
             InitialAccess.requireClosable(
                     software.examine(mark).program(), "use a newer package or --access unsecured");

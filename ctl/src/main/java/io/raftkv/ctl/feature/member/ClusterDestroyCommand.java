@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.member;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
@@ -44,9 +44,9 @@ final class ClusterDestroyCommand extends CtlCommand {
                         context.name() + " is a playground",
                         "raftkvctl playground stop --name " + context.name());
             }
-            Node there = invocation.cluster().node(node);
+            ManagedNode there = invocation.cluster().node(node);
             boolean runs = !there.service().status().isDown();
-            String aside = MemberPlanner.aside(there).orElse(null);
+            String aside = MemberChangePlanner.aside(there).orElse(null);
             departures.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, runs, false));
         }
         MemberChange wanted = new MemberChange(
@@ -58,6 +58,6 @@ final class ClusterDestroyCommand extends CtlCommand {
                         "NO CLIENT CAN READ OR WRITE afterward",
                         "all data is kept on the hosts, next to the data directories",
                         "the agent binaries, their configuration and context " + context.name() + " are kept"));
-        return new ClusterKind(invocation).carryOut(wanted, change);
+        return new ClusterLifecycleOperation(invocation).carryOut(wanted, change);
     }
 }

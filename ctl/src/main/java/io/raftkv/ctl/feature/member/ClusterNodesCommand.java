@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.NodeView;
 import io.raftkv.api.cluster.NodesResponse;
 import io.raftkv.ctl.base.output.Column;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -29,7 +29,7 @@ class ClusterNodesCommand extends CtlCommand {
                 Column.right("LAG"),
                 Column.left("VERSION").wide(),
                 Column.right("MATCH").wide());
-        Report report = Report.of("NodeList", nodes).table(table.sparing("HTTP", "ADDRESS"));
+        CommandReport report = CommandReport.of("NodeList", nodes).table(table.sparing("HTTP", "ADDRESS"));
         for (NodeView node : nodes.nodes()) {
             table.row(
                     node.id(),

@@ -9,16 +9,16 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.DueCertificates;
+import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,18 +69,18 @@ public class JoinCommand extends CtlCommand {
     private boolean install;
 
     @Mixin
-    private NewMachine machine;
+    private NewHostOptions machine;
 
     @Mixin
     private ChangeOptions change;
 
-    private record Joined(String nodeId, String suffrage, boolean alreadyMember, String clusterId) {}
+    private record JoinResult(String nodeId, String suffrage, boolean alreadyMember, String clusterId) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        String address = NewMachine.raftAddress(host);
+        String address = NewHostOptions.raftAddress(host);
         requireFit();
-        return DueCertificates.of(
+        return DueCertificateRenewal.of(
                         invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
                 .renewAfter(() -> join(invocation, address), change.dryRun());
     }
@@ -102,9 +102,10 @@ public class JoinCommand extends CtlCommand {
         }
         // Without the lease: the cluster continues by itself, which can take hours with large data.
         String suffrage = noWait ? answer.suffrage() : awaitCaughtUp(invocation);
-        invocation.print(Report.of("NodeJoined", new Joined(id, suffrage, answer.alreadyMember(), answer.clusterId()))
-                .line(id, answer.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
-                .name(id));
+        invocation.print(
+                CommandReport.of("NodeJoined", new JoinResult(id, suffrage, answer.alreadyMember(), answer.clusterId()))
+                        .line(id, answer.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
+                        .name(id));
         return ExitCode.OK;
     }
 
@@ -121,7 +122,7 @@ public class JoinCommand extends CtlCommand {
     }
 
     private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
-        JoiningNode arrival = new MemberPlanner(invocation, status)
+        JoiningNode arrival = new MemberChangePlanner(invocation, status)
                 .newcomer(machine.entry(id, address, http), address, nonvoter, machine.agent());
         List<String> remarks = new ArrayList<>();
         remarks.add(votersAfterwards(status));
@@ -129,13 +130,13 @@ public class JoinCommand extends CtlCommand {
             remarks.add("the node's existing data is kept in " + arrival.aside());
         }
         MemberChange wanted = new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
-        return new MembershipKind(invocation).carryOut(wanted, change);
+        return new MemberChangeOperation(invocation).carryOut(wanted, change);
     }
 
     private String votersAfterwards(ClusterStatus status) {
         return nonvoter
                 ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
-                : MemberPlanner.votersWith(status, 1);
+                : MemberChangePlanner.votersWith(status, 1);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
@@ -156,7 +157,7 @@ public class JoinCommand extends CtlCommand {
     private String awaitCaughtUp(Invocation invocation) {
         Cluster cluster = invocation.cluster();
         Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
-        try (Progress progress = invocation.output().waiting("waiting for " + id + " to catch up");
+        try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to catch up");
                 InterruptHook ignored = InterruptHook.tell(
                         invocation.output(),
                         () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {

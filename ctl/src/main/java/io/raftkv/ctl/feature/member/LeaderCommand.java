@@ -5,9 +5,9 @@ import io.raftkv.api.cluster.TransferResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -51,7 +51,7 @@ public final class LeaderCommand extends GroupCommand {
             }
             NodeStatus leader = status.node(status.leader()).orElseThrow();
             invocation.print(
-                    Report.of("Leader", new Leader(leader.id(), status.term(), leader.http(), leader.address()))
+                    CommandReport.of("Leader", new Leader(leader.id(), status.term(), leader.http(), leader.address()))
                             .line(leader.id(), "  term ", status.term(), "  ", leader.http())
                             .name(leader.id()));
             return ExitCode.OK;
@@ -116,7 +116,7 @@ public final class LeaderCommand extends GroupCommand {
         }
 
         private static void print(Invocation invocation, TransferResponse answer) {
-            invocation.print(Report.of("LeaderTransfer", answer)
+            invocation.print(CommandReport.of("LeaderTransfer", answer)
                     .line(
                             answer.leader(),
                             " is the leader  term " + answer.term(),

@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.PromoteResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -33,12 +33,12 @@ public final class PromoteCommand extends CtlCommand {
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
-                List.of(MemberPlanner.votersWith(status, 1)));
+                List.of(MemberChangePlanner.votersWith(status, 1)));
         if (!new Confirmation(invocation, change).permits(plan)) {
             return ExitCode.OK;
         }
         PromoteResponse answer = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
-        invocation.print(Report.of("NodePromoted", answer)
+        invocation.print(CommandReport.of("NodePromoted", answer)
                 .line(answer.nodeId(), "  ", answer.suffrage(), "  ", answer.status())
                 .name(answer.nodeId()));
         return ExitCode.OK;

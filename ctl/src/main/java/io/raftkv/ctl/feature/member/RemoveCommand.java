@@ -6,8 +6,8 @@ import io.raftkv.api.cluster.RemoveResponse;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -62,9 +62,9 @@ public class RemoveCommand extends CtlCommand {
         if (wipe) {
             return wipe(invocation, status);
         }
-        NodeStatus node = MemberPlanner.member(status, id);
+        NodeStatus node = MemberChangePlanner.member(status, id);
         if (acceptDataLoss == null) {
-            MemberPlanner.requireQuorum(status, node);
+            MemberChangePlanner.requireQuorum(status, node);
         }
         if (!new Confirmation(invocation, change).permits(plan(invocation, status, node))) {
             return ExitCode.OK;
@@ -74,7 +74,7 @@ public class RemoveCommand extends CtlCommand {
         if (answer.warning() != null) {
             invocation.warn(answer.warning());
         }
-        invocation.print(Report.of("NodeRemoved", answer)
+        invocation.print(CommandReport.of("NodeRemoved", answer)
                 .line(id, " removed  voters " + answer.voters(), "  tolerates " + answer.tolerates())
                 .name(id));
         return ExitCode.OK;
@@ -98,17 +98,17 @@ public class RemoveCommand extends CtlCommand {
 
     private ExitCode wipe(Invocation invocation, ClusterStatus status) throws IOException {
         if (invocation.context().node(id).isEmpty()) {
-            MemberPlanner.member(status, id);
+            MemberChangePlanner.member(status, id);
         }
         List<String> remarks = new ArrayList<>();
         status.node(id).filter(NodeStatus::isVoter).ifPresent(node -> {
-            MemberPlanner.requireQuorum(status, node);
-            remarks.add(MemberPlanner.votersWith(status, -1));
+            MemberChangePlanner.requireQuorum(status, node);
+            remarks.add(MemberChangePlanner.votersWith(status, -1));
         });
-        LeavingNode departure = new MemberPlanner(invocation, status).departure(id, true, deleteData, remarks);
+        LeavingNode departure = new MemberChangePlanner(invocation, status).departure(id, true, deleteData, remarks);
         MemberChange wanted =
                 new MemberChange(status.name(), status.clusterId(), List.of(), List.of(departure), remarks);
-        return new MembershipKind(invocation).carryOutAndWipe(wanted, change);
+        return new MemberChangeOperation(invocation).carryOutAndWipe(wanted, change);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {
@@ -120,7 +120,7 @@ public class RemoveCommand extends CtlCommand {
         steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
         steps.add("record the removal so that the node does not rejoin automatically");
         if (node.isVoter()) {
-            consequences.add(MemberPlanner.votersWith(status, -1));
+            consequences.add(MemberChangePlanner.votersWith(status, -1));
         }
         consequences.add("the node's process and data are left in place");
         if (acceptDataLoss != null) {

@@ -56,7 +56,7 @@ public final class ReplaceCommand extends CtlCommand {
     private String http;
 
     @Mixin
-    private NewMachine machine;
+    private NewHostOptions machine;
 
     @Option(
             names = "--wipe",
@@ -70,10 +70,10 @@ public final class ReplaceCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         requireFit();
         ClusterStatus status = invocation.survey().take();
-        MemberPlanner planner = new MemberPlanner(invocation, status);
+        MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
         MemberChange wanted = newId == null ? comeback(status, planner, remarks) : exchange(status, planner, remarks);
-        MembershipKind kind = new MembershipKind(invocation);
+        MemberChangeOperation kind = new MemberChangeOperation(invocation);
         return wipe ? kind.carryOutAndWipe(wanted, change) : kind.carryOut(wanted, change);
     }
 
@@ -99,7 +99,7 @@ public final class ReplaceCommand extends CtlCommand {
         }
     }
 
-    private MemberChange comeback(ClusterStatus status, MemberPlanner planner, List<String> remarks)
+    private MemberChange comeback(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
         JoiningNode arrival = planner.comeback(id);
         boolean votes = status.node(id).filter(NodeStatus::isVoter).isPresent();
@@ -116,11 +116,11 @@ public final class ReplaceCommand extends CtlCommand {
         return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
     }
 
-    private MemberChange exchange(ClusterStatus status, MemberPlanner planner, List<String> remarks)
+    private MemberChange exchange(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
-        NodeStatus old = MemberPlanner.member(status, id);
+        NodeStatus old = MemberChangePlanner.member(status, id);
         boolean nonvoter = !old.isVoter() && !old.isChanging();
-        String address = NewMachine.raftAddress(host);
+        String address = NewHostOptions.raftAddress(host);
         NodeEntry entry = machine.entry(newId, address, http);
         JoiningNode arrival = planner.newcomer(entry, address, nonvoter, machine.agent());
         remarks.add(newId + " joins before " + id

@@ -8,8 +8,8 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
@@ -58,7 +58,7 @@ public final class MonitorCommand extends GroupCommand {
         @Option(names = "--overwrite", description = "Overwrite existing files that have different contents.")
         private boolean overwrite;
 
-        private record Written(String directory, List<String> files) {}
+        private record GeneratedFiles(String directory, List<String> files) {}
 
         private static boolean hasContent(Path file, String text) throws IOException {
             byte[] expected = text.getBytes(StandardCharsets.UTF_8);
@@ -83,7 +83,7 @@ public final class MonitorCommand extends GroupCommand {
                 Files.writeString(path, file.getValue());
             }
             List<String> names = List.copyOf(files.keySet());
-            Report report = Report.of("MonitoringFiles", new Written(directory.toString(), names));
+            CommandReport report = CommandReport.of("MonitoringFiles", new GeneratedFiles(directory.toString(), names));
             names.forEach(name -> report.line(directory.resolve(name)).name(name));
             invocation.print(report);
             return ExitCode.OK;
@@ -111,7 +111,7 @@ public final class MonitorCommand extends GroupCommand {
                 description = "File containing USER:PASSWORD for Prometheus basic authentication.")
         private Path loginFile;
 
-        private record Check(String prometheus, int members, int alerts, List<String> problems) {}
+        private record MonitoringCheckResult(String prometheus, int members, int alerts, List<String> problems) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
@@ -134,7 +134,8 @@ public final class MonitorCommand extends GroupCommand {
             if (members == 0) {
                 problems.add("no node returned the member list, so no target was checked: raftkvctl status");
             }
-            Report report = Report.of("MonitoringCheck", new Check(url, members, alerts.size(), problems))
+            CommandReport report = CommandReport.of(
+                            "MonitoringCheck", new MonitoringCheckResult(url, members, alerts.size(), problems))
                     .line(
                             problems.isEmpty()
                                     ? Cell.of("complete", TextStyle.GOOD)

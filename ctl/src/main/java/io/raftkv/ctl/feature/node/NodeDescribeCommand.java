@@ -4,10 +4,10 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -50,13 +50,13 @@ final class NodeDescribeCommand extends CtlCommand {
         return problem == null ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static Report report(
+    private static CommandReport report(
             NodeEntry entry, NodeStatus clusterStatus, Optional<ServiceStatus> status, String problem) {
         ServiceView process = status.map(
                         each -> new ServiceView(each.state().word(), each.pid().orElse(null), each.detail()))
                 .orElse(null);
         String host = NodeListCommand.host(entry);
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                         "Node",
                         new Description(
                                 clusterStatus,

@@ -7,16 +7,16 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.service.rolling.NodeDrain;
-import io.raftkv.ctl.service.rolling.QuorumGate;
+import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ final class NodeDrainCommand extends CtlCommand {
         try (InterruptHook ignored = InterruptHook.tell(
                         invocation.output(),
                         () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
-                Progress progress = invocation.output().waiting(what)) {
+                ProgressBar progress = invocation.output().waiting(what)) {
             if (outage) { // perhaps there is nobody to give a lease
                 return drain.run(progress::note);
             }
@@ -103,7 +103,7 @@ final class NodeDrainCommand extends CtlCommand {
             return Optional.of("no other node serves clients");
         }
         boolean leads = clusterStatus.leader().equals(id);
-        return leads && QuorumGate.isAlone(clusterStatus, id)
+        return leads && QuorumSafetyCheck.isAlone(clusterStatus, id)
                 ? Optional.of("no other voter can become leader: " + id
                         + " would remain the leader, and no client could write")
                 : Optional.empty();
@@ -117,7 +117,7 @@ final class NodeDrainCommand extends CtlCommand {
 
     private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> refusal) {
         List<String> steps = new ArrayList<>();
-        if (clusterStatus.leader().equals(id) && !QuorumGate.isAlone(clusterStatus, id)) {
+        if (clusterStatus.leader().equals(id) && !QuorumSafetyCheck.isAlone(clusterStatus, id)) {
             steps.add("transfer leadership to another voter");
         }
         steps.add(id + ": reject new requests from clients");
@@ -134,8 +134,8 @@ final class NodeDrainCommand extends CtlCommand {
         return new Plan("Drain " + id + " of " + invocation.context().name(), steps, consequences);
     }
 
-    private static Report report(DrainResponse answer) {
-        return Report.of("NodeDrain", answer)
+    private static CommandReport report(DrainResponse answer) {
+        return CommandReport.of("NodeDrain", answer)
                 .line(answer.nodeId(), "  ", answer.status(), "  ", NodeDrain.remaining(answer))
                 .name(answer.nodeId());
     }

@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.Column;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -43,7 +43,8 @@ final class NodeListCommand extends CtlCommand {
                 Column.left("HOST"),
                 Column.left("SERVICE"),
                 Column.left("HTTP"));
-        Report report = Report.of("NodeInventory", new Rows(rows)).table(table.sparing("SERVICE", "HTTP", "LAG"));
+        CommandReport report =
+                CommandReport.of("NodeInventory", new Rows(rows)).table(table.sparing("SERVICE", "HTTP", "LAG"));
         for (Row row : rows) {
             table.row(
                     row.id(), row.role(), row.state(), row.version(), row.lag(), row.host(), row.service(), row.http());

@@ -4,12 +4,12 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.LogQuery;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
-import io.raftkv.ctl.base.output.Report;
-import io.raftkv.ctl.base.output.Stretch;
-import io.raftkv.ctl.base.output.VisibleText;
+import io.raftkv.ctl.base.output.TerminalEscaper;
+import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -51,7 +51,7 @@ final class NodeLogsCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Show only lines since this time: " + Stretch.FORMS + ".")
+            description = "Show only lines since this time: " + TimeRange.FORMS + ".")
     private String since;
 
     @Option(
@@ -77,7 +77,7 @@ final class NodeLogsCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         LogQuery query = query();
-        LogSelection wanted = new LogSelection(query, LogFilterLevel.named(level));
+        LogFilter wanted = new LogFilter(query, LogFilterLevel.named(level));
         List<NodeEntry> nodes = nodes(invocation.context());
         if (nodes.size() == 1) {
             NodeEntry node = nodes.get(0);
@@ -89,7 +89,7 @@ final class NodeLogsCommand extends CtlCommand {
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);
         Deque<NodeLogLine> newest = new ArrayDeque<>();
         boolean all = query.follow() || query.linesMax() == LogQuery.ALL;
-        List<CtlException> failures = MergedLogs.read(invocation, nodes, wanted, line -> {
+        List<CtlException> failures = LogMerger.read(invocation, nodes, wanted, line -> {
             if (all) {
                 print(invocation.output(), line, prefix(line, width));
             } else {
@@ -122,9 +122,9 @@ final class NodeLogsCommand extends CtlCommand {
 
     private static void print(Output output, NodeLogLine line, String prefix) {
         if (output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML) {
-            output.printNext(Report.of("LogLine", new Line(line.node(), line.text())));
+            output.printNext(CommandReport.of("LogLine", new Line(line.node(), line.text())));
         } else {
-            output.raw((prefix + VisibleText.ofMessage(line.text()) + "\n").getBytes(StandardCharsets.UTF_8));
+            output.raw((prefix + TerminalEscaper.ofMessage(line.text()) + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -139,10 +139,10 @@ final class NodeLogsCommand extends CtlCommand {
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
         if (until == null) {
-            Optional<Instant> start = Optional.ofNullable(since).map(text -> Stretch.start(text, now, zone));
+            Optional<Instant> start = Optional.ofNullable(since).map(text -> TimeRange.start(text, now, zone));
             return new LogQuery(start.map(time -> Duration.between(time, now)), linesMax, follow);
         }
-        Stretch stretch = Stretch.parse(since, until, BEFORE_UNTIL, now, zone);
+        TimeRange stretch = TimeRange.parse(since, until, BEFORE_UNTIL, now, zone);
         return new LogQuery(
                 Optional.of(Duration.between(stretch.since(), now)),
                 Optional.of(Duration.between(stretch.until(), now)),

@@ -9,8 +9,8 @@ import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -47,19 +47,19 @@ final class NodeRestartCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
         ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingChange.chosen(
+        List<String> ids = RollingUpdate.chosen(
                 invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
-        RollingChange rolling = RollingChange.plan(
+        RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
                 invocation::hasToken,
                 status,
                 ids);
-        RestartKind kind = new RestartKind(invocation);
+        RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
-            new Operations(invocation).carryOutAndPrint(kind, procedure);
+            new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
         }
         return ExitCode.OK;
     }

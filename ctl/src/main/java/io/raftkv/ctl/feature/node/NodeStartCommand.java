@@ -5,7 +5,7 @@ import io.raftkv.api.Quorum;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
@@ -42,7 +42,7 @@ final class NodeStartCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         NodeEntry entry = node.entry(invocation);
-        Service service = invocation.hosts().service(entry);
+        HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
             invocation.say("the service of " + node.id() + " is already running" + silence(invocation));
@@ -50,7 +50,7 @@ final class NodeStartCommand extends CtlCommand {
         if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, entry, before))) {
             return ExitCode.OK;
         }
-        NodeChange procedure = new NodeChange(invocation, TIMEOUT);
+        NodeStateWaiter procedure = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = procedure.interruption()) {
             service.start(procedure.left());
             ClusterStatus after = procedure.await(

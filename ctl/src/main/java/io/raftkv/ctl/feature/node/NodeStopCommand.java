@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.cluster.HeldLease;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
-import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.ServiceStatus;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.output.CtlException;
@@ -17,7 +17,7 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.rolling.QuorumGate;
+import io.raftkv.ctl.service.rolling.QuorumSafetyCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class NodeStopCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         NodeEntry entry = node.entry(invocation);
-        Service service = invocation.hosts().service(entry);
+        HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
         ClusterStatus clusterStatus = look(invocation);
         Optional<String> refusal = refusal(clusterStatus);
@@ -68,7 +68,7 @@ final class NodeStopCommand extends CtlCommand {
         if (!new Confirmation(invocation, change).permits(plan(invocation, entry, clusterStatus, refusal))) {
             return ExitCode.OK;
         }
-        NodeChange procedure = new NodeChange(invocation, TIMEOUT);
+        NodeStateWaiter procedure = new NodeStateWaiter(invocation, TIMEOUT);
         try (InterruptHook ignored = procedure.interruption()) {
             if (outage || before.isDown()) { // perhaps there is nobody to give a lease
                 service.stop(procedure.left());
@@ -82,7 +82,7 @@ final class NodeStopCommand extends CtlCommand {
     /**
      * While nobody else changes the cluster; somebody may have stopped another node since the question was asked.
      */
-    private void stopAlone(Invocation invocation, Service service, NodeChange procedure) {
+    private void stopAlone(Invocation invocation, HostService service, NodeStateWaiter procedure) {
         try (HeldLease held = HeldLease.take(invocation.client(), "node stop " + node.id())) {
             Optional<String> refusal = refusal(look(invocation));
             if (refusal.isPresent()) {
@@ -97,7 +97,7 @@ final class NodeStopCommand extends CtlCommand {
         Deadline deadline = Deadline.in(PASSING_MAX);
         while (true) {
             ClusterStatus clusterStatus = invocation.survey().take();
-            if (acceptOutage || !QuorumGate.mayPass(clusterStatus, node.id()) || deadline.isOver()) {
+            if (acceptOutage || !QuorumSafetyCheck.mayPass(clusterStatus, node.id()) || deadline.isOver()) {
                 return clusterStatus;
             }
             deadline.pause(LOOK);
@@ -108,7 +108,7 @@ final class NodeStopCommand extends CtlCommand {
         return clusterStatus.voters() == 0
                 ? Optional.of("no node returned the member list, so it is unknown whether the cluster"
                         + " would keep running without " + node.id())
-                : QuorumGate.refusal(clusterStatus, node.id());
+                : QuorumSafetyCheck.refusal(clusterStatus, node.id());
     }
 
     private static CtlException refused(String refusal) {
@@ -116,7 +116,8 @@ final class NodeStopCommand extends CtlCommand {
                 ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
     }
 
-    private ExitCode awaitAndPrint(Invocation invocation, NodeChange procedure, Service service, boolean outage) {
+    private ExitCode awaitAndPrint(
+            Invocation invocation, NodeStateWaiter procedure, HostService service, boolean outage) {
         ServiceStatus after = service.status();
         if (!after.isDown()) {
             throw new HostException(

@@ -6,10 +6,10 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -39,7 +39,7 @@ final class NodeUndrainCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Undrained(String nodeId, String status) {}
+    private record UndrainResult(String nodeId, String status) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -64,7 +64,7 @@ final class NodeUndrainCommand extends CtlCommand {
         }
         cluster.node(id).undrain();
         awaitReady(invocation, cluster);
-        invocation.print(Report.of("NodeUndrain", new Undrained(id, "serving"))
+        invocation.print(CommandReport.of("NodeUndrain", new UndrainResult(id, "serving"))
                 .line(id, "  serving")
                 .name(id));
         return ExitCode.OK;
@@ -72,7 +72,7 @@ final class NodeUndrainCommand extends CtlCommand {
 
     private void awaitReady(Invocation invocation, Cluster cluster) {
         Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
-        try (Progress progress = invocation.output().waiting("waiting for " + id + " to be ready")) {
+        try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to be ready")) {
             cluster.patience()
                     .until(
                             timeout,

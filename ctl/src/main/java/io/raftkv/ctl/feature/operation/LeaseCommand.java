@@ -4,7 +4,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.cluster.LeaseResponse;
 import io.raftkv.ctl.base.cluster.CurrentLease;
 import io.raftkv.ctl.base.journal.Plan;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -45,21 +45,22 @@ public final class LeaseCommand extends GroupCommand {
         @Mixin
         private ChangeOptions change;
 
-        private record Broken(long lease, String holder, String operation) {}
+        private record RevokedLease(long lease, String holder, String operation) {}
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             LeaseResponse lease = CurrentLease.read(invocation.client());
             if (!lease.held()) {
                 invocation.say("no operation holds the lease");
-                invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), null, null)));
+                invocation.print(CommandReport.of("LeaseBroken", new RevokedLease(lease.lease(), null, null)));
                 return ExitCode.OK;
             }
             if (!new Confirmation(invocation, change).permits(plan(invocation, lease), lease.holder())) {
                 return ExitCode.OK;
             }
             CurrentLease.end(invocation.client(), lease);
-            invocation.print(Report.of("LeaseBroken", new Broken(lease.lease(), lease.holder(), lease.operation()))
+            invocation.print(CommandReport.of(
+                            "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
                     .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
                     .name(lease.holder()));
             return ExitCode.OK;
@@ -88,7 +89,7 @@ public final class LeaseCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             LeaseResponse lease = CurrentLease.read(invocation.client());
-            Report report = Report.of("Lease", lease);
+            CommandReport report = CommandReport.of("Lease", lease);
             if (!lease.held()) {
                 report.line("free: no operation holds the lease");
             } else {

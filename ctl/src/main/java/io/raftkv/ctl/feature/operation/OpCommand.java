@@ -15,7 +15,7 @@ import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.feature.operation.OpCommand.OpAbortCommand;
 import io.raftkv.ctl.feature.operation.OpCommand.OpListCommand;
 import io.raftkv.ctl.feature.operation.OpCommand.OpResumeCommand;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {OpListCommand.class, OpShowCommand.class, OpResumeCommand.class, OpAbortCommand.class})
 public final class OpCommand extends GroupCommand {
     /** A command that is about one operation. */
-    abstract static class OneOperationCommand extends CtlCommand {
+    abstract static class SingleOperationCommand extends CtlCommand {
         @Parameters(
                 paramLabel = "ID",
                 completionCandidates = OperationIds.class,
@@ -63,7 +63,7 @@ public final class OpCommand extends GroupCommand {
                 "# Mark the operation as failed without rolling it back",
                 "raftkvctl op abort 9f2c --as-it-stands"
             })
-    static final class OpAbortCommand extends OneOperationCommand {
+    static final class OpAbortCommand extends SingleOperationCommand {
         @Option(
                 names = "--as-it-stands",
                 description = "Mark the operation as failed without rolling it back. Use this if you repaired"
@@ -75,7 +75,7 @@ public final class OpCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Operations operations = new Operations(invocation);
+            OperationRunner operations = new OperationRunner(invocation);
             try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
                 boolean over = open.operation().ended().isPresent();
@@ -127,7 +127,7 @@ public final class OpCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            List<StoredOperation> stored = new Operations(invocation)
+            List<StoredOperation> stored = new OperationRunner(invocation)
                     .store().list().stream()
                             .filter(each -> !unfinishedOnly
                                     || each.isUnfinished()
@@ -153,13 +153,13 @@ public final class OpCommand extends GroupCommand {
                         + " it."
             },
             footer = {"raftkvctl op resume 9f2c"})
-    static final class OpResumeCommand extends OneOperationCommand {
+    static final class OpResumeCommand extends SingleOperationCommand {
         @Mixin
         private ChangeOptions change;
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Operations operations = new Operations(invocation);
+            OperationRunner operations = new OperationRunner(invocation);
             try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
                 OperationKind kind = invocation.kindOf(open.operation());
@@ -190,10 +190,10 @@ public final class OpCommand extends GroupCommand {
             name = "show",
             description = "Show who started an operation, the state of each step, and how to continue.",
             footer = {"raftkvctl op show 9f2c"})
-    static final class OpShowCommand extends OneOperationCommand {
+    static final class OpShowCommand extends SingleOperationCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            StoredOperation stored = new Operations(invocation).store().read(id);
+            StoredOperation stored = new OperationRunner(invocation).store().read(id);
             if (stored.operation().isEmpty()) {
                 throw new CtlException(ExitCode.DAMAGED, stored.problem().orElseThrow());
             }
@@ -207,7 +207,7 @@ public final class OpCommand extends GroupCommand {
         @Override
         public Iterator<String> iterator() {
             try {
-                return Operations.store(System.getenv()).ids().iterator();
+                return OperationRunner.store(System.getenv()).ids().iterator();
             } catch (IOException e) {
                 return List.<String>of().iterator(); // a TAB key is no place to complain about a directory
             }

@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.operation;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
 import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationState;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.StepPhase;
 import io.raftkv.ctl.base.journal.StepState;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class OperationReport {
             OperationState state,
             String context,
             String clusterId,
-            Operator operator,
+            OperatorIdentity operator,
             Long pid,
             Long begunMillis,
             Long lastMillis,
@@ -49,10 +49,11 @@ final class OperationReport {
             Long endedMillis,
             String note) {}
 
-    private record Shown(Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
+    private record OperationDetails(
+            Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
 
     /** @param ofNothing what it means when there are none */
-    static Report list(List<StoredOperation> stored, String ofNothing) {
+    static CommandReport list(List<StoredOperation> stored, String ofNothing) {
         List<Item> items = stored.stream().map(OperationReport::item).toList();
         Table table = Table.of(
                 Column.left("ID"),
@@ -78,12 +79,12 @@ final class OperationReport {
                     item.pid(),
                     item.clusterId());
         }
-        return Report.of("OperationList", new Items(items))
+        return CommandReport.of("OperationList", new Items(items))
                 .table(table, ofNothing)
                 .names(items.stream().map(Item::id).toList());
     }
 
-    static Report of(StoredOperation stored) {
+    static CommandReport of(StoredOperation stored) {
         Operation operation = stored.operation().orElseThrow();
         Item item = item(stored);
         Begun begun = operation.begun();
@@ -99,7 +100,8 @@ final class OperationReport {
         for (StepItem step : steps) {
             table.row(step.step(), Cell.of(step.state(), style(step.state())), took(step), step.name(), step.note());
         }
-        Report report = Report.of("Operation", new Shown(item, begun.program(), begun.parameters(), remark, steps))
+        CommandReport report = CommandReport.of(
+                        "Operation", new OperationDetails(item, begun.program(), begun.parameters(), remark, steps))
                 .line(Cell.of(item.id() + "  " + item.title(), TextStyle.STRONG))
                 .line("  state    ", Cell.of(item.state(), style(item.state())), remark == null ? "" : ", " + remark)
                 .line("  context  ", item.context(), item.clusterId() == null ? "" : "  cluster " + item.clusterId())

@@ -46,7 +46,7 @@ record NodeDirectory(Path path) {
     }
 
     /** Makes the directory and writes the node's configuration. */
-    void create(PlaygroundNode node, PlaygroundPlan plan) throws IOException {
+    void create(PlaygroundNode node, PlaygroundSpec plan) throws IOException {
         Files.createDirectories(path);
         boolean founder = node.equals(plan.nodes().get(0));
         String others = plan.nodes().stream()

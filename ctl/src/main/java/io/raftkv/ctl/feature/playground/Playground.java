@@ -18,10 +18,10 @@ final class Playground {
     private static final Duration END_KILLED_MAX = Duration.ofSeconds(10);
 
     private final Path directory;
-    private final PlaygroundPlan plan;
+    private final PlaygroundSpec plan;
     private volatile boolean closing;
 
-    private Playground(Path directory, PlaygroundPlan plan) {
+    private Playground(Path directory, PlaygroundSpec plan) {
         this.directory = directory;
         this.plan = plan;
     }
@@ -38,7 +38,7 @@ final class Playground {
         if (!isEmpty(absolute)) {
             throw new PlaygroundException(absolute + " is not empty: choose another directory with --dir");
         }
-        PlaygroundPlan plan = PlaygroundPlan.of(name, agent, nodes);
+        PlaygroundSpec plan = PlaygroundSpec.of(name, agent, nodes);
         plan.write(planFile(absolute));
         Playground playground = new Playground(absolute, plan);
         for (PlaygroundNode node : plan.nodes()) {
@@ -50,7 +50,7 @@ final class Playground {
     /** @return empty when there is no playground in that directory */
     static Optional<Playground> find(Path directory) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
-        return PlaygroundPlan.read(planFile(absolute)).map(plan -> new Playground(absolute, plan));
+        return PlaygroundSpec.read(planFile(absolute)).map(plan -> new Playground(absolute, plan));
     }
 
     /**

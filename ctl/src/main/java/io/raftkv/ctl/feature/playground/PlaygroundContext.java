@@ -31,7 +31,7 @@ final class PlaygroundContext {
                         playground.name(), nodes.stream().map(NodeEntry::http).toList())
                 .withNodes(nodes);
         if (playground.hasTls()) {
-            Path ca = new ClosedPlayground(invocation, playground).caFile();
+            Path ca = new SecuredPlaygroundSetup(invocation, playground).caFile();
             context = context.withTls(known.map(Context::tls)
                     .filter(files -> files.ca().isPresent())
                     .orElse(new ClientTlsFiles(

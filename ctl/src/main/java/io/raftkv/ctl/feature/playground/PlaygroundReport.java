@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import java.io.IOException;
@@ -14,7 +14,7 @@ final class PlaygroundReport {
 
     private record Data(String name, String directory, List<PlaygroundNodeStatus> nodes) {}
 
-    static Report of(Playground playground) throws IOException {
+    static CommandReport of(Playground playground) throws IOException {
         List<PlaygroundNodeStatus> views = playground.view();
         Table table = Table.of(
                 Column.left("NODE"),
@@ -32,7 +32,7 @@ final class PlaygroundReport {
                     view.dataDir(),
                     view.log());
         }
-        return Report.of(
+        return CommandReport.of(
                         "Playground",
                         new Data(playground.name(), playground.directory().toString(), views))
                 .table(table)

@@ -2,14 +2,14 @@ package io.raftkv.ctl.feature.playground;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentInstallation;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.LogQuery;
 import io.raftkv.ctl.base.host.NodeFiles;
-import io.raftkv.ctl.base.host.Service;
 import io.raftkv.ctl.base.host.ServiceState;
 import io.raftkv.ctl.base.host.ServiceStatus;
-import io.raftkv.ctl.base.host.Software;
 import io.raftkv.ctl.base.output.CtlException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A node of a playground, so that every procedure for services can be rehearsed on it. */
-public final class PlaygroundService implements Service {
+public final class PlaygroundService implements HostService {
     private final Playground playground;
     private final PlaygroundNode node;
 
@@ -34,7 +34,7 @@ public final class PlaygroundService implements Service {
     }
 
     /** @return empty when the node is no playground's */
-    public static Optional<Service> of(NodeEntry entry) {
+    public static Optional<HostService> of(NodeEntry entry) {
         Optional<Path> data = entry.isLocal() ? entry.dataDir() : Optional.empty();
         if (data.isEmpty()) {
             return Optional.empty();
@@ -54,7 +54,7 @@ public final class PlaygroundService implements Service {
     public void start(Duration timeout) {
         try {
             playground.start(node);
-            new Readiness(playground, timeout).awaitAnswer(node);
+            new ReadinessWaiter(playground, timeout).awaitAnswer(node);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -97,8 +97,8 @@ public final class PlaygroundService implements Service {
     }
 
     @Override
-    public Software software() {
-        return new PlaygroundSoftware(playground, node);
+    public AgentInstallation software() {
+        return new PlaygroundAgentInstallation(playground, node);
     }
 
     @Override

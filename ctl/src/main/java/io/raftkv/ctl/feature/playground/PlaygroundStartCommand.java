@@ -8,7 +8,7 @@ import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.InitialAccess;
 import io.raftkv.ctl.cli.InitialAccessCompletions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,12 +84,12 @@ final class PlaygroundStartCommand extends CtlCommand {
         PlaygroundContext.refuseForeign(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
         Optional<BinaryFormats> program =
-                PlaygroundSoftware.formatsOf(agent); // if it does not run, its log will say why
+                PlaygroundAgentInstallation.formatsOf(agent); // if it does not run, its log will say why
         if (access != null && access.isSecured()) {
             program.ifPresent(known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
         }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
-        try (RemovalWhenInterrupted guard = new RemovalWhenInterrupted(playground, location, environment)) {
+        try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {
             location.register(environment);
             invocation.output().detail("its files are in " + playground.directory());
             if (program.filter(InitialAccess::knowsTokens).isPresent()) {
@@ -97,7 +97,7 @@ final class PlaygroundStartCommand extends CtlCommand {
                     playground.filesOf(node).guardNames();
                 }
             }
-            ClosedPlayground closed = new ClosedPlayground(invocation, playground);
+            SecuredPlaygroundSetup closed = new SecuredPlaygroundSetup(invocation, playground);
             if (access != null && access.isSecured()) {
                 closed.prepare();
             }
@@ -114,7 +114,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         return playground;
     }
 
-    private static void logIn(ClosedPlayground closed) throws IOException {
+    private static void logIn(SecuredPlaygroundSetup closed) throws IOException {
         try {
             closed.logIn();
         } catch (IOException | RuntimeException e) {
@@ -144,13 +144,13 @@ final class PlaygroundStartCommand extends CtlCommand {
         PlaygroundContext.add(playground, invocation);
     }
 
-    private static Readiness startAndAwait(Playground playground, List<PlaygroundNode> wanted, Invocation invocation)
-            throws IOException {
+    private static ReadinessWaiter startAndAwait(
+            Playground playground, List<PlaygroundNode> wanted, Invocation invocation) throws IOException {
         for (PlaygroundNode node : wanted) {
             playground.start(node);
         }
-        Readiness readiness =
-                new Readiness(playground, invocation.givenTimeout().orElse(READY_MAX));
+        ReadinessWaiter readiness =
+                new ReadinessWaiter(playground, invocation.givenTimeout().orElse(READY_MAX));
         for (PlaygroundNode node : wanted) {
             readiness.await(node);
         }
@@ -158,14 +158,14 @@ final class PlaygroundStartCommand extends CtlCommand {
     }
 
     /** Removes a playground that did not start, because an agent failed or somebody pressed Ctrl-C. */
-    static final class RemovalWhenInterrupted implements AutoCloseable {
+    static final class FailedStartCleanup implements AutoCloseable {
         private final Playground playground;
         private final PlaygroundLocation location;
         private final Map<String, String> environment;
         private final Thread atExit;
         private volatile boolean finished;
 
-        RemovalWhenInterrupted(Playground playground, PlaygroundLocation location, Map<String, String> environment) {
+        FailedStartCleanup(Playground playground, PlaygroundLocation location, Map<String, String> environment) {
             this.playground = playground;
             this.location = location;
             this.environment = environment;
@@ -195,7 +195,7 @@ final class PlaygroundStartCommand extends CtlCommand {
                 playground.remove();
                 location.unregister(environment);
             } catch (IOException e) {
-                System.err.println("cannot remove all of " + playground.directory() + ": " + ProblemWords.of(e));
+                System.err.println("cannot remove all of " + playground.directory() + ": " + ErrorMessages.of(e));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -8,8 +8,8 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -65,10 +65,10 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Playground playground = location.require(invocation.environment());
         Context context = invocation.contextStore().require(playground.name());
-        Traffic.Result result;
+        TrafficGenerator.Result result;
         Optional<String> token = invocation.givenOptions().token(context, invocation.environment());
-        try (Traffic traffic = Traffic.to(context, token, CALL_MAX)) {
-            LeaderKill kill = new LeaderKill(
+        try (TrafficGenerator traffic = TrafficGenerator.to(context, token, CALL_MAX)) {
+            LeaderKiller kill = new LeaderKiller(
                     playground,
                     () -> traffic.leader(context, CALL_MAX),
                     traffic::acknowledged,
@@ -94,7 +94,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private static void tell(LeaderKill.Done kill, Traffic.Result result, Invocation invocation) {
+    private static void tell(LeaderKiller.KillResult kill, TrafficGenerator.Result result, Invocation invocation) {
         long after = result.acknowledged() - kill.writesBefore();
         if (after == 0) {
             throw new CtlException(
@@ -107,7 +107,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     }
 
     private Duration parsedDuration() {
-        return GivenValue.parse("--duration", () -> HumanDuration.parse(duration));
+        return OptionValues.parse("--duration", () -> HumanDuration.parse(duration));
     }
 
     private static void acknowledged(String key, Invocation invocation) {
@@ -118,14 +118,14 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     /**
      * One client that writes numbered keys, each until it is acknowledged, whatever happens to the cluster meanwhile.
      */
-    static final class Traffic implements AutoCloseable {
+    static final class TrafficGenerator implements AutoCloseable {
         private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
         private static final Duration LONGER_MAX = Duration.ofMinutes(2);
 
         private final List<AgentClient> agents;
         private volatile long acknowledged;
 
-        private Traffic(List<AgentClient> agents) {
+        private TrafficGenerator(List<AgentClient> agents) {
             this.agents = agents;
         }
 
@@ -133,8 +133,8 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         record Result(long acknowledged, Duration longestGap) {}
 
         /** @param callAtMost how long to wait for one agent before the next is asked */
-        static Traffic to(Context context, Optional<String> token, Duration callAtMost) {
-            return new Traffic(context.endpoints().stream()
+        static TrafficGenerator to(Context context, Optional<String> token, Duration callAtMost) {
+            return new TrafficGenerator(context.endpoints().stream()
                     .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, callAtMost))
                     .toList());
         }
@@ -191,7 +191,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
     }
 
     /** Kills the leader of a playground while something else goes on, from a thread of its own. */
-    static final class LeaderKill {
+    static final class LeaderKiller {
         private static final long POLL_MILLIS = 10;
 
         private final Playground playground;
@@ -199,14 +199,14 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         private final LongSupplier acknowledged;
         private final Duration firstWait;
         private final Thread thread = new Thread(this::run, "leader-kill");
-        private volatile Optional<Done> done = Optional.empty();
+        private volatile Optional<KillResult> done = Optional.empty();
         private volatile Optional<Exception> failure = Optional.empty();
 
         /** @param writesBefore how many writes had been acknowledged when the leader was dead */
-        record Done(String nodeId, long writesBefore) {}
+        record KillResult(String nodeId, long writesBefore) {}
 
         /** @param firstWait how long writes go on undisturbed, from the first acknowledged one */
-        LeaderKill(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration firstWait) {
+        LeaderKiller(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration firstWait) {
             this.playground = playground;
             this.leader = leader;
             this.acknowledged = acknowledged;
@@ -219,7 +219,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         }
 
         /** @throws CtlException when no leader was killed */
-        Done await() throws IOException {
+        KillResult await() throws IOException {
             try {
                 thread.join();
             } catch (InterruptedException e) {
@@ -253,7 +253,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                 Thread.sleep(firstWait.toMillis());
                 String id = leader.get();
                 playground.kill(playground.node(id));
-                done = Optional.of(new Done(id, acknowledged.getAsLong()));
+                done = Optional.of(new KillResult(id, acknowledged.getAsLong()));
             } catch (InterruptedException givenUp) {
                 Thread.currentThread().interrupt();
             } catch (IOException | CtlException e) {

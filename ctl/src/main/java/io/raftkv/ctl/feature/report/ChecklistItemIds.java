@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** For help and completion. */
 final class ChecklistItemIds implements Iterable<String> {
     List<String> all() {
-        return Stream.of(Chore.values()).map(Chore::toString).toList();
+        return Stream.of(ChecklistItem.values()).map(ChecklistItem::toString).toList();
     }
 
     @Override

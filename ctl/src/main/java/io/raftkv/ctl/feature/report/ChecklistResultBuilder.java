@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** An item while it is being looked at. Its verdict is the most urgent one that anything gave. */
 final class ChecklistResultBuilder {
-    private final Chore chore;
+    private final ChecklistItem chore;
     private final List<String> figures = new ArrayList<>();
     private final List<String> trends = new ArrayList<>();
     private final List<String> due = new ArrayList<>();
@@ -18,11 +18,11 @@ final class ChecklistResultBuilder {
     private ChecklistVerdict verdict = ChecklistVerdict.GOOD;
     private String next;
 
-    ChecklistResultBuilder(Chore chore) {
+    ChecklistResultBuilder(ChecklistItem chore) {
         this.chore = chore;
     }
 
-    Chore chore() {
+    ChecklistItem chore() {
         return chore;
     }
 
@@ -63,8 +63,8 @@ final class ChecklistResultBuilder {
         verdict = other.compareTo(verdict) < 0 ? other : verdict;
     }
 
-    Item item() {
-        return new Item(
+    ChecklistResult item() {
+        return new ChecklistResult(
                 chore,
                 chore.cadence(),
                 chore.title(),

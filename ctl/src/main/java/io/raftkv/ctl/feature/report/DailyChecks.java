@@ -12,23 +12,23 @@ import java.util.Locale;
 import java.util.NavigableMap;
 
 /** Alerts, errors and disk space. */
-final class DailyChecks extends Checks {
+final class DailyChecks extends MaintenanceChecks {
     /** As in the alert {@code HighErrorRate}. */
     private static final double FAILING_SHARE = 0.05;
     /** Fewer in an hour are what an ordinary change of leader costs. */
     private static final int FAILURES_MIN = 100;
 
-    DailyChecks(Facts facts) {
+    DailyChecks(ReportData facts) {
         super(facts);
     }
 
     @Override
-    List<Item> items() {
+    List<ChecklistResult> items() {
         return List.of(alerts(), errors(), disk());
     }
 
-    private Item alerts() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.ALERTS);
+    private ChecklistResult alerts() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ALERTS);
         item.figure(
                 "the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
         facts.status().findings().stream()
@@ -40,8 +40,10 @@ final class DailyChecks extends Checks {
         }
         List<FiredAlert> all = facts.alerts().found();
         List<FiredAlert> fired = firedSince(facts.period().since());
-        item.figure(Words.count(fired.size(), "alert") + " fired"
-                + (fired.isEmpty() ? "" : ": " + Words.tally(fired.stream().map(FiredAlert::name))));
+        item.figure(MaintenanceReportFormat.count(fired.size(), "alert") + " fired"
+                + (fired.isEmpty()
+                        ? ""
+                        : ": " + MaintenanceReportFormat.tally(fired.stream().map(FiredAlert::name))));
         compare(item, "alert", all.stream().map(FiredAlert::since).toList());
         all.stream()
                 .filter(alert -> alert.until() == null)
@@ -49,7 +51,7 @@ final class DailyChecks extends Checks {
                         alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject())
                                 + " has been firing since " + facts.minute(alert.since()),
                         "raftkvctl doctor"));
-        firedSince(lookBack(Chore.ALERTS)).stream()
+        firedSince(lookBack(ChecklistItem.ALERTS)).stream()
                 .filter(alert -> alert.until() != null)
                 .max(Comparator.comparing(FiredAlert::until))
                 .ifPresent(last -> happened(
@@ -66,8 +68,8 @@ final class DailyChecks extends Checks {
                 .toList();
     }
 
-    private Item errors() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.ERRORS);
+    private ChecklistResult errors() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
         happened(item, ReportEventKind.FAULT);
         // A node that died records that when it starts again.
         item.notSeen(facts.pasts().found().stream()
@@ -77,31 +79,33 @@ final class DailyChecks extends Checks {
         if (!hasHistory(item)) {
             return item.item();
         }
-        History current = facts.current();
+        ClusterMetricsHistory current = facts.current();
         item.figure(failures(current));
         facts.before().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
-        History hours = facts.hours().from(HistoryResolution.HOUR.startOf(lookBack(Chore.ERRORS)));
-        NavigableMap<Instant, Long> served = hours.sums(History.REQUESTS);
-        hours.sums(History.FAILURES).descendingMap().entrySet().stream()
+        ClusterMetricsHistory hours =
+                facts.hours().from(HistoryResolution.HOUR.startOf(lookBack(ChecklistItem.ERRORS)));
+        NavigableMap<Instant, Long> served = hours.sums(ClusterMetricsHistory.REQUESTS);
+        hours.sums(ClusterMetricsHistory.FAILURES).descendingMap().entrySet().stream()
                 .filter(hour -> hour.getValue() >= FAILURES_MIN
                         && hour.getValue() > FAILING_SHARE * (hour.getValue() + served.get(hour.getKey())))
                 .findFirst()
                 .ifPresent(hour -> happened(
                         item,
                         hour.getKey(),
-                        Words.number(hour.getValue()) + " requests failed or were rejected in the hour starting "
+                        MaintenanceReportFormat.number(hour.getValue())
+                                + " requests failed or were rejected in the hour starting "
                                 + facts.minute(hour.getKey()),
                         timeline(hour.getKey())));
         return item.item();
     }
 
-    private static String failures(History history) {
-        return Words.count(history.sum(List.of(HistoryMetric.REFUSALS)), "rejected request") + " and "
-                + Words.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
+    private static String failures(ClusterMetricsHistory history) {
+        return MaintenanceReportFormat.count(history.sum(List.of(HistoryMetric.REFUSALS)), "rejected request") + " and "
+                + MaintenanceReportFormat.count(history.sum(List.of(HistoryMetric.ERRORS)), "error");
     }
 
-    private Item disk() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.DISK);
+    private ChecklistResult disk() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DISK);
         List<NodeStatus> nodes = facts.status().nodes();
         item.notSeen(nodes.stream()
                 .filter(node -> node.diskFreeBytes() == null)
@@ -111,14 +115,14 @@ final class DailyChecks extends Checks {
                 .filter(node -> node.diskFreeBytes() != null)
                 .min(Comparator.comparing(NodeStatus::diskFreeBytes))
                 .ifPresent(node -> {
-                    item.figure(
-                            node.id() + " has " + Words.bytes(node.diskFreeBytes()) + " free (" + node.diskUsedPercent()
-                                    + "% used)" + (nodes.size() > 1 ? ", the least of all nodes" : ""));
+                    item.figure(node.id() + " has " + MaintenanceReportFormat.bytes(node.diskFreeBytes()) + " free ("
+                            + node.diskUsedPercent() + "% used)"
+                            + (nodes.size() > 1 ? ", the least of all nodes" : ""));
                     facts.current()
                             .ofNode(node.id())
                             .perWeek(HistoryMetric.FREE_BYTES)
                             .ifPresent(change -> item.trend("free space " + (change > 0 ? "up" : "down") + " "
-                                    + Words.bytes(Math.abs(change)) + " per week"));
+                                    + MaintenanceReportFormat.bytes(Math.abs(change)) + " per week"));
                 });
         for (ClusterFinding finding : facts.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {
@@ -136,6 +140,7 @@ final class DailyChecks extends Checks {
     }
 
     private static String words(ClusterFinding finding) {
-        return (finding.node() == null ? "" : finding.node() + ": ") + Words.discreet(finding.evidence());
+        return (finding.node() == null ? "" : finding.node() + ": ")
+                + MaintenanceReportFormat.discreet(finding.evidence());
     }
 }

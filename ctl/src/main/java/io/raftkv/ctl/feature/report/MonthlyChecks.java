@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.report;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
-import io.raftkv.ctl.service.history.Forecast;
+import io.raftkv.ctl.service.history.CapacityForecast;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Audit trails, tokens, documentation, test restores and capacity. */
-final class MonthlyChecks extends Checks {
+final class MonthlyChecks extends MaintenanceChecks {
     /** The alert {@code AuthFailures} takes one a second for ten minutes. */
     private static final int DENIALS_AN_HOUR = 600;
     /** As in the alert {@code TokenExpiresSoon}. */
@@ -33,17 +33,17 @@ final class MonthlyChecks extends Checks {
     private static final Map<String, String> MEMBERSHIP =
             Map.of("POST /cluster/join", "a node joined", "POST /cluster/remove", "a node was removed");
 
-    MonthlyChecks(Facts facts) {
+    MonthlyChecks(ReportData facts) {
         super(facts);
     }
 
     @Override
-    List<Item> items() {
+    List<ChecklistResult> items() {
         return List.of(audit(), tokens(), docs(), restore(), capacity());
     }
 
-    private Item audit() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.AUDIT);
+    private ChecklistResult audit() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.AUDIT);
         item.notSeen(facts.requests().gaps());
         if (facts.requests().isBlind()) {
             return item.item();
@@ -52,8 +52,10 @@ final class MonthlyChecks extends Checks {
                 .filter(AuditLogRequest::succeeded)
                 .toList();
         List<AuditLogRequest> lately = since(done, facts.period().since());
-        item.figure(Words.count(lately.size(), "administrative request")
-                + (lately.isEmpty() ? "" : " by " + Words.tally(lately.stream().map(AuditLogRequest::who))));
+        item.figure(MaintenanceReportFormat.count(lately.size(), "administrative request")
+                + (lately.isEmpty()
+                        ? ""
+                        : " by " + MaintenanceReportFormat.tally(lately.stream().map(AuditLogRequest::who))));
         compare(
                 item,
                 "administrative request",
@@ -62,13 +64,15 @@ final class MonthlyChecks extends Checks {
                 .filter(each -> each.denials() > 0)
                 .toList();
         List<AuditLogRequest> deniedLately = since(denied, facts.period().since());
-        item.figure(Words.count(
+        item.figure(MaintenanceReportFormat.count(
                         deniedLately.stream()
                                 .mapToLong(AuditLogRequest::denials)
                                 .sum(),
-                        "request") + " denied" + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
-        String list = "raftkvctl audit list --since " + lookBack(Chore.AUDIT).truncatedTo(ChronoUnit.SECONDS);
-        since(denied, lookBack(Chore.AUDIT)).stream()
+                        "request")
+                + " denied" + (deniedLately.isEmpty() ? "" : ", from " + addresses(deniedLately)));
+        String list =
+                "raftkvctl audit list --since " + lookBack(ChecklistItem.AUDIT).truncatedTo(ChronoUnit.SECONDS);
+        since(denied, lookBack(ChecklistItem.AUDIT)).stream()
                 .collect(Collectors.groupingBy(
                         each -> HistoryResolution.HOUR.startOf(each.time()), TreeMap::new, Collectors.toList()))
                 .descendingMap()
@@ -98,7 +102,7 @@ final class MonthlyChecks extends Checks {
                 .distinct()
                 .toList();
         if (!known.isEmpty() && !unknown.isEmpty()) {
-            item.note("new identities in this period: " + Words.some(unknown), list);
+            item.note("new identities in this period: " + MaintenanceReportFormat.some(unknown), list);
         }
         return item.item();
     }
@@ -108,21 +112,21 @@ final class MonthlyChecks extends Checks {
     }
 
     private static String addresses(List<AuditLogRequest> requests) {
-        return Words.some(
+        return MaintenanceReportFormat.some(
                 requests.stream().map(AuditLogRequest::address).distinct().toList());
     }
 
-    private Item tokens() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.TOKENS);
+    private ChecklistResult tokens() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.TOKENS);
         item.notSeen(facts.tokens().gaps());
         if (facts.tokens().isBlind()) {
             return item.item();
         }
         List<TokenUsageSummary> tokens = facts.tokens().found();
-        item.figure(Words.count(tokens.size(), "token"));
+        item.figure(MaintenanceReportFormat.count(tokens.size(), "token"));
         tokens.stream().min(Comparator.comparing(TokenUsageSummary::renewed)).ifPresent(oldest -> {
             item.figure("the oldest secret (" + oldest.name() + ") was issued " + facts.ago(oldest.renewed()));
-            item.trend(Words.count(
+            item.trend(MaintenanceReportFormat.count(
                             tokens.stream()
                                     .map(TokenUsageSummary::renewed)
                                     .filter(facts.period()::contains)
@@ -158,11 +162,11 @@ final class MonthlyChecks extends Checks {
                 .filter(wanted)
                 .map(TokenUsageSummary::name)
                 .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(Words.some(names));
+        return names.isEmpty() ? Optional.empty() : Optional.of(MaintenanceReportFormat.some(names));
     }
 
-    private Item docs() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.DOCS);
+    private ChecklistResult docs() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DOCS);
         item.notSeen(facts.pasts().gaps());
         item.notSeen(facts.requests().gaps());
         item.notSeen(facts.commands().gaps());
@@ -180,8 +184,8 @@ final class MonthlyChecks extends Checks {
         return item.item();
     }
 
-    private Item restore() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RESTORE);
+    private ChecklistResult restore() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RESTORE);
         Optional<ClusterBackupSummary> first =
                 facts.shelves().found().stream().filter(shelf -> !shelf.copy()).findFirst();
         if (first.isEmpty()) {
@@ -211,37 +215,38 @@ final class MonthlyChecks extends Checks {
         return item.item();
     }
 
-    private Item capacity() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.CAPACITY);
+    private ChecklistResult capacity() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.CAPACITY);
         if (!hasHistory(item)) {
             return item.item();
         }
-        History current = facts.current();
-        item.figure(Words.count(current.highest(HistoryMetric.KEYS).lastEntry().getValue(), "key") + " with "
-                + Words.bytes(
+        ClusterMetricsHistory current = facts.current();
+        item.figure(MaintenanceReportFormat.count(
+                        current.highest(HistoryMetric.KEYS).lastEntry().getValue(), "key") + " with "
+                + MaintenanceReportFormat.bytes(
                         current.highest(HistoryMetric.DATA_BYTES).lastEntry().getValue()) + " of data");
         current.perWeek(HistoryMetric.KEYS).ifPresent(keys -> {
             long bytes = current.perWeek(HistoryMetric.DATA_BYTES).orElseThrow();
-            item.trend((keys < 0 ? "" : "+") + Words.number(keys) + " keys and " + (bytes < 0 ? "" : "+")
-                    + Words.bytes(bytes) + " per week");
+            item.trend((keys < 0 ? "" : "+") + MaintenanceReportFormat.number(keys) + " keys and "
+                    + (bytes < 0 ? "" : "+") + MaintenanceReportFormat.bytes(bytes) + " per week");
         });
-        SortedMap<String, Forecast> memory = new TreeMap<>();
-        facts.pasts().found().forEach(past -> memory.put(past.id(), Forecast.ofMemory(past.samples())));
+        SortedMap<String, CapacityForecast> memory = new TreeMap<>();
+        facts.pasts().found().forEach(past -> memory.put(past.id(), CapacityForecast.ofMemory(past.samples())));
         forecast(item, "disk", facts.diskForecasts());
         forecast(item, "memory", memory);
         return item.item();
     }
 
-    private void forecast(ChecklistResultBuilder item, String what, SortedMap<String, Forecast> nodes) {
+    private void forecast(ChecklistResultBuilder item, String what, SortedMap<String, CapacityForecast> nodes) {
         List<String> young = nodes.keySet().stream()
-                .filter(id -> nodes.get(id) instanceof Forecast.TooFewDays)
+                .filter(id -> nodes.get(id) instanceof CapacityForecast.TooFewDays)
                 .toList();
         if (!young.isEmpty()) {
-            item.notSeen(List.of(
-                    String.join(", ", young) + ": a forecast requires " + Forecast.DAYS_NEEDED + " days of history"));
+            item.notSeen(List.of(String.join(", ", young) + ": a forecast requires " + CapacityForecast.DAYS_NEEDED
+                    + " days of history"));
         }
-        Optional<Map.Entry<String, Forecast.Full>> first = nodes.entrySet().stream()
-                .flatMap(node -> node.getValue() instanceof Forecast.Full full
+        Optional<Map.Entry<String, CapacityForecast.Full>> first = nodes.entrySet().stream()
+                .flatMap(node -> node.getValue() instanceof CapacityForecast.Full full
                         ? Stream.of(Map.entry(node.getKey(), full))
                         : Stream.empty())
                 .min(Comparator.comparing(node -> node.getValue().likely()));
@@ -251,7 +256,7 @@ final class MonthlyChecks extends Checks {
             }
             return;
         }
-        Forecast.Full full = first.get().getValue();
+        CapacityForecast.Full full = first.get().getValue();
         String words = "the " + what + " of " + first.get().getKey() + " " + full.inWords(facts.zone());
         if (full.isSoon(facts.now())) {
             item.due(words);

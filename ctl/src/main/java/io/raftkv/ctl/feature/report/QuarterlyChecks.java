@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.report;
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
-import io.raftkv.ctl.service.credentials.Protection;
-import io.raftkv.ctl.service.credentials.Stage;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -13,28 +13,32 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The four tasks that need a person, each with what the cluster can contribute. */
-final class QuarterlyChecks extends Checks {
-    QuarterlyChecks(Facts facts) {
+final class QuarterlyChecks extends MaintenanceChecks {
+    QuarterlyChecks(ReportData facts) {
         super(facts);
     }
 
     @Override
-    List<Item> items() {
+    List<ChecklistResult> items() {
         return List.of(security(), performance(), recovery(), runbooks());
     }
 
-    private Item security() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SECURITY);
+    private ChecklistResult security() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SECURITY);
         item.notSeen(facts.guards().gaps());
         item.notSeen(facts.tokens().gaps());
-        List<String> open = nodes(protection -> protection.tokens() != Stage.CLOSED);
-        List<String> plain = nodes(protection ->
-                protection.http() != Stage.CLOSED || (protection.raft() != null && protection.raft() != Stage.CLOSED));
+        List<String> open = nodes(protection -> protection.tokens() != SecurityStage.CLOSED);
+        List<String> plain = nodes(protection -> protection.http() != SecurityStage.CLOSED
+                || (protection.raft() != null && protection.raft() != SecurityStage.CLOSED));
         if (!open.isEmpty()) {
-            item.note("authentication is not required on " + Words.some(open), "raftkvctl access enable");
+            item.note(
+                    "authentication is not required on " + MaintenanceReportFormat.some(open),
+                    "raftkvctl access enable");
         }
         if (!plain.isEmpty()) {
-            item.note("plaintext connections are accepted on " + Words.some(plain), "raftkvctl access enable");
+            item.note(
+                    "plaintext connections are accepted on " + MaintenanceReportFormat.some(plain),
+                    "raftkvctl access enable");
         }
         if (open.isEmpty() && plain.isEmpty() && !facts.guards().isBlind()) {
             item.figure("TLS and authentication are required");
@@ -45,7 +49,7 @@ final class QuarterlyChecks extends Checks {
                 .map(TokenUsageSummary::name)
                 .toList();
         if (!admins.isEmpty()) {
-            item.figure("administrators: " + Words.some(admins));
+            item.figure("administrators: " + MaintenanceReportFormat.some(admins));
         }
         facts.guards().found().stream()
                 .flatMap(guard -> guard.certificates().stream().map(expiry -> Map.entry(guard.node(), expiry)))
@@ -59,7 +63,7 @@ final class QuarterlyChecks extends Checks {
         return item.item();
     }
 
-    private List<String> nodes(Predicate<Protection> wanted) {
+    private List<String> nodes(Predicate<SecurityMode> wanted) {
         return facts.guards().found().stream()
                 .filter(guard -> wanted.test(guard.protection()))
                 .map(NodeSecuritySummary::node)
@@ -87,15 +91,15 @@ final class QuarterlyChecks extends Checks {
         }
     }
 
-    private Item performance() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.PERFORMANCE);
+    private ChecklistResult performance() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.PERFORMANCE);
         if (hasHistory(item)) {
-            History current = facts.current();
+            ClusterMetricsHistory current = facts.current();
             long busiest = busiest(current);
-            item.figure(Words.count(busiest, "request") + " in the busiest " + current.step());
+            item.figure(MaintenanceReportFormat.count(busiest, "request") + " in the busiest " + current.step());
             facts.before()
                     .ifPresent(before -> item.trend("requests in the busiest " + current.step() + " "
-                            + Words.change(busiest(before), busiest)));
+                            + MaintenanceReportFormat.change(busiest(before), busiest)));
             current.peak(HistoryMetric.CPU_PERCENT)
                     .ifPresent(peak -> item.figure("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }
@@ -109,15 +113,15 @@ final class QuarterlyChecks extends Checks {
         return item.item();
     }
 
-    private static long busiest(History history) {
-        return history.sums(History.REQUESTS).values().stream()
+    private static long busiest(ClusterMetricsHistory history) {
+        return history.sums(ClusterMetricsHistory.REQUESTS).values().stream()
                 .max(Comparator.naturalOrder())
                 .orElse(0L);
     }
 
     /** Nobody rehearses on the cluster itself, so any cluster counts. */
-    private Item recovery() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RECOVERY);
+    private ChecklistResult recovery() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
         Optional<Instant> rehearsed = last(item, run -> CompletedCommand.RECOVERIES.contains(run.name()));
         item.figure(rehearsed
                 .map(time -> "the last restore or quorum recovery from this machine was on " + facts.day(time))
@@ -134,11 +138,11 @@ final class QuarterlyChecks extends Checks {
                 .max(Comparator.naturalOrder());
     }
 
-    private Item runbooks() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.RUNBOOKS);
+    private ChecklistResult runbooks() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
         item.notSeen(facts.pasts().gaps());
         List<TaskTrigger> incidents = facts.happenings(Instant.EPOCH).stream()
-                .filter(Happening::isTrouble)
+                .filter(ReportEvent::isTrouble)
                 .map(each -> new TaskTrigger(each.time(), each.words()))
                 .toList();
         afterCauses(item, "incident", incidents, "update your runbooks with the lessons learned");

@@ -4,20 +4,20 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.context.PrometheusEndpoint;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Progress;
-import io.raftkv.ctl.base.output.Report;
-import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OptionValues;
 import io.raftkv.ctl.cli.PrometheusOptions;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.disk.AtomicFile;
 import io.raftkv.disk.LocalDisk;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ public final class ReportCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start of the reporting period: " + Stretch.FORMS + " (default: 30d).")
+            description = "Start of the reporting period: " + TimeRange.FORMS + " (default: 30d).")
     private String since;
 
     @Option(
@@ -95,7 +95,7 @@ public final class ReportCommand extends CtlCommand {
     @Mixin
     private PrometheusOptions prometheus;
 
-    private record SignedOff(List<Chore> items, long atMillis, String by) {}
+    private record SignedOff(List<ChecklistItem> items, long atMillis, String by) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -103,12 +103,12 @@ public final class ReportCommand extends CtlCommand {
     }
 
     private ExitCode report(Invocation invocation) throws IOException {
-        Stretch period = period();
-        Duration maxAge = GivenValue.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
+        TimeRange period = period();
+        Duration maxAge = OptionValues.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
         Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
         Optional<PrometheusEndpoint> server = prometheus.server(invocation);
-        Facts facts;
-        try (Progress progress =
+        ReportData facts;
+        try (ProgressBar progress =
                 invocation.output().waiting("checking " + invocation.context().name())) {
             progress.tick();
             ClusterStatus status = invocation.survey().takeTwice();
@@ -116,15 +116,15 @@ public final class ReportCommand extends CtlCommand {
             if (id.isEmpty()) {
                 invocation.warn("no node reported the cluster ID, so this report does not include your sign-offs");
             }
-            facts = new Inquiry(invocation, status, period)
+            facts = new ReportCollector(invocation, status, period)
                     .facts(
                             !noHosts,
                             server,
-                            new Shelves(invocation, id, maxAge).of(repository),
-                            id.map(known -> new SignOffs(invocation.environment(), known).read(invocation::warn))
+                            new BackupInventory(invocation, id, maxAge).of(repository),
+                            id.map(known -> new SignOffStore(invocation.environment(), known).read(invocation::warn))
                                     .orElse(Map.of()));
         }
-        Review review = Review.of(
+        MaintenanceReport review = MaintenanceReport.of(
                 facts,
                 invocation
                         .givenOptions()
@@ -137,7 +137,7 @@ public final class ReportCommand extends CtlCommand {
         }
         if (page.isPresent()) {
             new AtomicFile(new LocalDisk(), page.get())
-                    .write(Page.of(review, facts).getBytes(StandardCharsets.UTF_8));
+                    .write(HtmlReportRenderer.of(review, facts).getBytes(StandardCharsets.UTF_8));
             if (!silent) {
                 invocation.say("HTML report: " + page.get());
             }
@@ -146,10 +146,10 @@ public final class ReportCommand extends CtlCommand {
     }
 
     /** Nothing is remembered of a time before the oldest history. */
-    private Stretch period() {
+    private TimeRange period() {
         Instant now = Instant.now();
-        Stretch asked = Stretch.parse(since, null, USUAL, now, ZoneId.systemDefault());
-        return new Stretch(Collections.max(List.of(asked.since(), now.minus(HistoryResolution.HOUR.kept()))), now);
+        TimeRange asked = TimeRange.parse(since, null, USUAL, now, ZoneId.systemDefault());
+        return new TimeRange(Collections.max(List.of(asked.since(), now.minus(HistoryResolution.HOUR.kept()))), now);
     }
 
     /** The file that is replaced: a link stays a link, and a device stays a device. */
@@ -161,7 +161,7 @@ public final class ReportCommand extends CtlCommand {
         try {
             file = Files.exists(file) ? file.toRealPath() : file;
         } catch (IOException e) {
-            throw new CtlException(ExitCode.USAGE, "--html: " + ProblemWords.of(e), null, e);
+            throw new CtlException(ExitCode.USAGE, "--html: " + ErrorMessages.of(e), null, e);
         }
         if (!Files.isDirectory(file.getParent())) {
             throw new CtlException(ExitCode.NOT_FOUND, "--html: there is no directory " + file.getParent());
@@ -174,19 +174,20 @@ public final class ReportCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
         }
-        List<Chore> chores = GivenValue.parse(
-                "--done", () -> done.stream().map(Chore::named).distinct().toList());
+        List<ChecklistItem> chores = OptionValues.parse(
+                "--done",
+                () -> done.stream().map(ChecklistItem::named).distinct().toList());
         String id = clusterId(invocation, invocation.survey().take())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.FAILURE,
                         "no node reported the cluster ID, so nothing was recorded",
                         "raftkvctl status"));
-        Operator self = Operator.of(invocation.environment());
+        OperatorIdentity self = OperatorIdentity.of(invocation.environment());
         SignOff signOff =
                 new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
-        Report report = Report.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
-        for (Chore chore : chores) {
-            new SignOffs(invocation.environment(), id).record(chore, signOff);
+        CommandReport report = CommandReport.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
+        for (ChecklistItem chore : chores) {
+            new SignOffStore(invocation.environment(), id).record(chore, signOff);
             report.line(chore.title(), ": signed off for ", invocation.context().name())
                     .name(chore.toString());
         }

@@ -20,19 +20,19 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
     /** As many as fit on a phone. */
     private static final int TICKS_MAX = 5;
 
-    private static final List<Pace> PACES = Stream.of(
-                    Pace.of(ChronoUnit.MINUTES, ChronoField.MINUTE_OF_HOUR, "HH:mm", 1, 2, 5, 10, 15, 30),
-                    Pace.of(ChronoUnit.HOURS, ChronoField.HOUR_OF_DAY, "HH:mm", 1, 2, 3, 6, 12),
-                    Pace.of(ChronoUnit.DAYS, ChronoField.EPOCH_DAY, "d MMM", 1, 2, 4, 7, 10, 14, 21),
-                    Pace.of(ChronoUnit.MONTHS, ChronoField.PROLEPTIC_MONTH, "MMM ''yy", 1, 2, 3, 6, 12))
+    private static final List<TickInterval> PACES = Stream.of(
+                    TickInterval.of(ChronoUnit.MINUTES, ChronoField.MINUTE_OF_HOUR, "HH:mm", 1, 2, 5, 10, 15, 30),
+                    TickInterval.of(ChronoUnit.HOURS, ChronoField.HOUR_OF_DAY, "HH:mm", 1, 2, 3, 6, 12),
+                    TickInterval.of(ChronoUnit.DAYS, ChronoField.EPOCH_DAY, "d MMM", 1, 2, 4, 7, 10, 14, 21),
+                    TickInterval.of(ChronoUnit.MONTHS, ChronoField.PROLEPTIC_MONTH, "MMM ''yy", 1, 2, 3, 6, 12))
             .flatMap(List::stream)
             .toList();
 
     /** A tick stands where {@code field} is a multiple of {@code every}. */
-    private record Pace(ChronoUnit unit, ChronoField field, String pattern, int every) {
-        static List<Pace> of(ChronoUnit unit, ChronoField field, String pattern, int... every) {
+    private record TickInterval(ChronoUnit unit, ChronoField field, String pattern, int every) {
+        static List<TickInterval> of(ChronoUnit unit, ChronoField field, String pattern, int... every) {
             return IntStream.of(every)
-                    .mapToObj(each -> new Pace(unit, field, pattern, each))
+                    .mapToObj(each -> new TickInterval(unit, field, pattern, each))
                     .toList();
         }
     }
@@ -46,7 +46,7 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
 
     SortedMap<Instant, String> ticks() {
         Duration least = Duration.between(start, end).dividedBy(TICKS_MAX);
-        Pace pace = PACES.stream()
+        TickInterval pace = PACES.stream()
                 .filter(each ->
                         each.unit().getDuration().multipliedBy(each.every()).compareTo(least) >= 0)
                 .findFirst()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Speed, backups and snapshots. */
-final class WeeklyChecks extends Checks {
+final class WeeklyChecks extends MaintenanceChecks {
     /** As in the alert {@code HighWriteLatency}. */
     private static final long SLOW_MICROS = 100_000;
     /** Nobody notices that a shorter time has doubled. */
@@ -18,32 +18,34 @@ final class WeeklyChecks extends Checks {
     /** The first minutes of an agent are slow, and say nothing of its usual speed. */
     private static final int HOURS_MIN = 6;
 
-    WeeklyChecks(Facts facts) {
+    WeeklyChecks(ReportData facts) {
         super(facts);
     }
 
     @Override
-    List<Item> items() {
+    List<ChecklistResult> items() {
         return List.of(speed(), backups(), snapshots());
     }
 
-    private Item speed() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SPEED);
+    private ChecklistResult speed() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SPEED);
         if (!hasHistory(item)) {
             return item.item();
         }
-        History current = facts.current();
-        long requests = current.sum(History.REQUESTS);
-        item.figure(Words.count(requests, "request"));
+        ClusterMetricsHistory current = facts.current();
+        long requests = current.sum(ClusterMetricsHistory.REQUESTS);
+        item.figure(MaintenanceReportFormat.count(requests, "request"));
         facts.before()
-                .ifPresent(before -> item.trend("requests " + Words.change(before.sum(History.REQUESTS), requests)));
+                .ifPresent(before -> item.trend("requests "
+                        + MaintenanceReportFormat.change(before.sum(ClusterMetricsHistory.REQUESTS), requests)));
         time(item, "put", HistoryMetric.PUT_P99_MICROS);
         time(item, "get", HistoryMetric.GET_P99_MICROS);
         long gets = current.sum(List.of(HistoryMetric.GETS));
         if (gets > 0) {
-            item.figure("cache hit rate " + Words.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
+            item.figure("cache hit rate "
+                    + MaintenanceReportFormat.percent(current.sum(List.of(HistoryMetric.CACHE_HITS)), gets));
         }
-        item.figure(Words.count(current.leaderChanges(), "leader change"));
+        item.figure(MaintenanceReportFormat.count(current.leaderChanges(), "leader change"));
         return item.item();
     }
 
@@ -52,28 +54,31 @@ final class WeeklyChecks extends Checks {
         if (usual == 0) {
             return;
         }
-        item.figure(what + " p99 typically " + Words.micros(usual) + ", peak "
-                + Words.micros(facts.current().peak(time).orElseThrow().getValue()));
+        item.figure(what + " p99 typically " + MaintenanceReportFormat.micros(usual) + ", peak "
+                + MaintenanceReportFormat.micros(
+                        facts.current().peak(time).orElseThrow().getValue()));
         long before = facts.before().map(history -> history.usual(time)).orElse(0L);
         if (before > 0) {
-            item.trend(what + " p99 " + Words.change(before, usual));
+            item.trend(what + " p99 " + MaintenanceReportFormat.change(before, usual));
         }
         Instant weekAgo = facts.now().minus(Cadence.WEEKLY.length());
-        History open = facts.hours().from(facts.openSince(Chore.SPEED));
+        ClusterMetricsHistory open = facts.hours().from(facts.openSince(ChecklistItem.SPEED));
         long lately = facts.hours().from(weekAgo).usual(time);
         long formerly = facts.hours().before(weekAgo).usual(time);
         if (open.usual(time) > SLOW_MICROS && open.highest(time).size() >= HOURS_MIN) {
-            item.due("recent " + what + " p99 latency is " + Words.micros(open.usual(time)), "raftkvctl doctor");
+            item.due(
+                    "recent " + what + " p99 latency is " + MaintenanceReportFormat.micros(open.usual(time)),
+                    "raftkvctl doctor");
         } else if (formerly > 0 && lately >= Math.max(NOTICED_MICROS, 2 * formerly)) {
             item.note(
-                    what + " p99 latency was " + Words.micros(lately) + " in the last week, up from "
-                            + Words.micros(formerly),
+                    what + " p99 latency was " + MaintenanceReportFormat.micros(lately) + " in the last week, up from "
+                            + MaintenanceReportFormat.micros(formerly),
                     "raftkvctl doctor");
         }
     }
 
-    private Item backups() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.BACKUPS);
+    private ChecklistResult backups() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.BACKUPS);
         item.notSeen(facts.shelves().gaps());
         facts.shelves().found().forEach(shelf -> backups(item, shelf));
         return item.item();
@@ -91,8 +96,8 @@ final class WeeklyChecks extends Checks {
                     "the newest backup in " + shelf.name() + " is dated in the future, so its age is not known",
                     status);
         } else {
-            item.figure(Words.count(shelf.verified().size(), "verified backup") + " in " + shelf.name()
-                    + ", the newest created " + facts.ago(newest.get()));
+            item.figure(MaintenanceReportFormat.count(shelf.verified().size(), "verified backup") + " in "
+                    + shelf.name() + ", the newest created " + facts.ago(newest.get()));
             if (newest.get().plus(shelf.maxAge()).isBefore(facts.now())) {
                 item.due("the newest backup in " + shelf.name() + " is too old", remedy);
             }
@@ -112,21 +117,21 @@ final class WeeklyChecks extends Checks {
                 .toList();
         if (full.size() > 1) {
             long size = full.get(full.size() - 1).sizeBytes();
-            item.trend("full backup size " + Words.bytes(size) + ", "
-                    + Words.change(full.get(0).sizeBytes(), size) + " since "
+            item.trend("full backup size " + MaintenanceReportFormat.bytes(size) + ", "
+                    + MaintenanceReportFormat.change(full.get(0).sizeBytes(), size) + " since "
                     + facts.day(full.get(0).time()));
         }
     }
 
-    private Item snapshots() {
-        ChecklistResultBuilder item = new ChecklistResultBuilder(Chore.SNAPSHOTS);
+    private ChecklistResult snapshots() {
+        ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SNAPSHOTS);
         item.notSeen(facts.snapshots().gaps());
         if (hasHistory(item)) {
             long made = facts.current().sum(List.of(HistoryMetric.SNAPSHOTS));
-            item.figure(Words.count(made, "snapshot") + " taken");
+            item.figure(MaintenanceReportFormat.count(made, "snapshot") + " taken");
             facts.before()
-                    .ifPresent(before ->
-                            item.trend(Words.count(before.sum(List.of(HistoryMetric.SNAPSHOTS)), "snapshot")
+                    .ifPresent(before -> item.trend(
+                            MaintenanceReportFormat.count(before.sum(List.of(HistoryMetric.SNAPSHOTS)), "snapshot")
                                     + " in the previous period"));
         }
         List<NodeSnapshotSummary> nodes = facts.snapshots().found();
@@ -136,8 +141,8 @@ final class WeeklyChecks extends Checks {
                         + furthest.newest()
                                 .map(time -> " took its latest snapshot " + facts.ago(time))
                                 .orElse(" has no snapshot yet")
-                        + " (log entries not covered: " + Words.number(furthest.logEntries()) + ")"));
-        List<Happening> troubles = facts.happenings(Instant.EPOCH).stream()
+                        + " (log entries not covered: " + MaintenanceReportFormat.number(furthest.logEntries()) + ")"));
+        List<ReportEvent> troubles = facts.happenings(Instant.EPOCH).stream()
                 .filter(each -> each.kind() == ReportEventKind.SNAPSHOT)
                 .toList();
         nodes.forEach(node -> snapshots(item, node, troubles));
@@ -145,16 +150,17 @@ final class WeeklyChecks extends Checks {
     }
 
     /** A new snapshot ends every trouble with the ones before. */
-    private void snapshots(ChecklistResultBuilder item, NodeSnapshotSummary node, List<Happening> troubles) {
+    private void snapshots(ChecklistResultBuilder item, NodeSnapshotSummary node, List<ReportEvent> troubles) {
         String remedy = "raftkvctl snapshot create --node " + node.node();
         if (node.logEntries() > LOG_ENTRIES_MAX) {
             item.note(
-                    node.node() + " has " + Words.number(node.logEntries()) + " log entries that no snapshot covers",
+                    node.node() + " has " + MaintenanceReportFormat.number(node.logEntries())
+                            + " log entries that no snapshot covers",
                     remedy);
         }
         troubles.stream()
                 .filter(each -> each.node().equals(node.node()))
-                .max(Comparator.comparing(Happening::time))
+                .max(Comparator.comparing(ReportEvent::time))
                 .ifPresent(last -> {
                     String words = last.words() + " on " + facts.minute(last.time());
                     if (node.newest().filter(last.time()::isBefore).isEmpty()) {

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.ctl.base.output.VisibleText;
+import io.raftkv.ctl.base.output.TerminalEscaper;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
 import java.util.Arrays;
@@ -50,7 +50,7 @@ record AbsentKey(String key, String meant) {
     }
 
     String words() {
-        String name = "'" + VisibleText.ofMessage(key).replace("\n", "\\n").replace("\t", "\\t") + "'";
+        String name = "'" + TerminalEscaper.ofMessage(key).replace("\n", "\\n").replace("\t", "\\t") + "'";
         if (meant != null) {
             return name + ": did you mean " + meant + "?";
         }

@@ -1,7 +1,7 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.backup.BackupKey;
-import io.raftkv.backup.DecryptingInput;
+import io.raftkv.backup.DecryptingInputStream;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestorePointSearch;
 import io.raftkv.backup.VerifiedBackup;
@@ -9,8 +9,8 @@ import io.raftkv.ctl.base.host.CopySource;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
 import io.raftkv.ctl.base.host.HostFile;
-import io.raftkv.ctl.base.host.HostFiles;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.HostFileView;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.disk.LocalDisk;
 import java.io.FilterInputStream;
@@ -30,7 +30,7 @@ import java.util.function.IntConsumer;
  * @param verified what the archives were found to hold already, if they were read before
  * @param key of encrypted archives
  */
-record HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verified, Optional<BackupKey> key)
+record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> verified, Optional<BackupKey> key)
         implements Unpacker {
     private static final String COPIES = "archives";
 
@@ -42,7 +42,7 @@ record HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verifi
         List<Path> archives =
                 point.archives().stream().map(VerifiedBackup::archive).toList();
         RestoreSpaceCheck.require(
-                host.node(), new HostFiles(host), directory.getParent(), sizeOf(archives) + point.sizeBytes());
+                host.node(), new HostFileView(host), directory.getParent(), sizeOf(archives) + point.sizeBytes());
         host.require(host.privileged("mkdir", "-m", "0700", "--", copies.toString()));
         List<String> command = new ArrayList<>(List.of(
                 "unpack",
@@ -85,7 +85,7 @@ record HostUnpacker(Host host, OfflineAgent agent, Optional<RestorePoint> verifi
     }
 
     private void copy(Path archive, Path there, IntConsumer progress) throws IOException {
-        CopySource source = () -> new FilterInputStream(DecryptingInput.plain(archive, key)) {
+        CopySource source = () -> new FilterInputStream(DecryptingInputStream.plain(archive, key)) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
                 int count = super.read(target, offset, length);

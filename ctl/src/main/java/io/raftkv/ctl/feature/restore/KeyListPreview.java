@@ -13,7 +13,7 @@ record KeyListPreview(long count, List<String> shown) {
 
     KeyListPreview with(String key) {
         List<String> more = shown;
-        if (shown.size() < KeyChanges.SHOWN_MAX) {
+        if (shown.size() < KeyRestoreDiff.SHOWN_MAX) {
             more = new ArrayList<>(shown);
             more.add(key);
         }

@@ -1,10 +1,10 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.AtOnce;
 import io.raftkv.ctl.base.cluster.Cluster;
-import io.raftkv.ctl.base.cluster.Node;
-import io.raftkv.ctl.base.host.Service;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  *
  * @param all the founder first: its configuration says {@code raft.bootstrap: true}
  */
-record NodeGroup(Cluster cluster, List<Node> all) {
+record NodeGroup(Cluster cluster, List<ManagedNode> all) {
     NodeGroup {
         all = List.copyOf(all);
         Check.argument(!all.isEmpty(), "a cluster must have at least one node");
@@ -43,7 +43,7 @@ record NodeGroup(Cluster cluster, List<Node> all) {
      */
     static NodeGroup of(Invocation invocation, List<RestoreDestination> places) {
         Cluster cluster = invocation.cluster();
-        List<Node> nodes = new ArrayList<>();
+        List<ManagedNode> nodes = new ArrayList<>();
         for (RestoreDestination place : places) {
             nodes.add(invocation
                     .context()
@@ -59,12 +59,12 @@ record NodeGroup(Cluster cluster, List<Node> all) {
         return new NodeGroup(cluster, nodes);
     }
 
-    Node founder() {
+    ManagedNode founder() {
         return all.get(0);
     }
 
     List<String> ids() {
-        return all.stream().map(Node::id).toList();
+        return all.stream().map(ManagedNode::id).toList();
     }
 
     boolean areDown() {
@@ -83,8 +83,8 @@ record NodeGroup(Cluster cluster, List<Node> all) {
                 service -> service.start(cluster.patience().start()));
     }
 
-    private static void together(List<Node> nodes, Consumer<Service> action) {
-        AtOnce.each(nodes, node -> {
+    private static void together(List<ManagedNode> nodes, Consumer<HostService> action) {
+        Parallel.each(nodes, node -> {
             action.accept(node.service());
             return node;
         });

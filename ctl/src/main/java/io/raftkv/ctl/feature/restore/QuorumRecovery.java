@@ -2,13 +2,13 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.InterruptHook;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.OperationProgress;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
 import io.raftkv.ctl.cli.RepositoryOption;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,11 +29,11 @@ final class QuorumRecovery {
     private static final int STOPS_MORE_MAX = 3;
 
     private final Invocation invocation;
-    private final SurvivorSurvey survey;
+    private final SurvivorProbe survey;
     private final RecoveryPlanner planner;
     private final DataLossConsent consent;
-    private final RecoverKind kind;
-    private final Operations operations;
+    private final RecoverOperation kind;
+    private final OperationRunner operations;
     private final String id;
     private final SurvivorProbeResult seen;
     private final RecoveryParameters parameters;
@@ -46,11 +46,11 @@ final class QuorumRecovery {
             RecoveryParameters parameters)
             throws IOException {
         this.invocation = invocation;
-        this.survey = new SurvivorSurvey(invocation);
+        this.survey = new SurvivorProbe(invocation);
         this.planner = planner;
         this.consent = consent;
-        this.kind = new RecoverKind(invocation);
-        this.operations = new Operations(invocation);
+        this.kind = new RecoverOperation(invocation);
+        this.operations = new OperationRunner(invocation);
         this.id = operations.store().freeId();
         this.seen = seen;
         this.parameters = parameters;
@@ -64,11 +64,11 @@ final class QuorumRecovery {
     static QuorumRecovery prepare(
             Invocation invocation, DataLossConsent consent, Optional<String> use, RepositoryOption repository)
             throws IOException {
-        new Operations(invocation)
+        new OperationRunner(invocation)
                 .store()
                 .requireFree("context " + invocation.context().name());
-        SurvivorProbeResult seen = new SurvivorSurvey(invocation).look();
-        QuorumLoss loss = seen.loss();
+        SurvivorProbeResult seen = new SurvivorProbe(invocation).look();
+        QuorumLossCheck loss = seen.loss();
         loss.require();
         loss.requireLost(consent.lost());
         RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
@@ -133,7 +133,7 @@ final class QuorumRecovery {
                 consenting());
     }
 
-    Report run(Confirmation confirmation) throws IOException {
+    CommandReport run(Confirmation confirmation) throws IOException {
         if (seen.isExact()) {
             return carryOut(parameters);
         }
@@ -218,7 +218,7 @@ final class QuorumRecovery {
         }
     }
 
-    private Report carryOut(RecoveryParameters known) throws IOException {
+    private CommandReport carryOut(RecoveryParameters known) throws IOException {
         return kind.report(operations.carryOut(kind, kind.procedure(known, id), id));
     }
 }

@@ -1,17 +1,17 @@
 package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.config.NodeJoinSettings;
-import io.raftkv.ctl.service.config.StartInstructions;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
 import io.raftkv.ctl.service.repository.BackupChains;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.Repository;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
     /** @param ran those that ran until they were stopped to be read */
     RecoveryParameters parameters(SurvivorProbeResult seen, List<String> ran) throws IOException {
-        SurvivorChoice choice = SurvivorChoice.among(seen.survivors(), use);
+        SurvivorSelection choice = SurvivorSelection.among(seen.survivors(), use);
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
         backupAhead(chosen).ifPresent(remarks::add);
@@ -71,7 +71,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
 
     private RestoreDestination place(String node, boolean joins, SurvivorProbeResult seen, List<String> ran)
             throws IOException {
-        Node there = invocation.cluster().node(entry(node));
+        ManagedNode there = invocation.cluster().node(entry(node));
         Optional<Path> aside = joins ? there.files().asideFor(there.dataDirectory()) : Optional.empty();
         return new RestoreDestination(
                 node,
@@ -84,15 +84,15 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         List<NodeJoinSettings> joiners = seen.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()))
-                .map(node -> StartInstructions.of(
+                .map(node -> NodeStartupConfig.of(
                                 invocation.client(), invocation.hosts(), invocation.output(), entry(node))
                         .joiner())
                 .toList();
         Set<String> lost = seen.loss().missing().stream()
                 .flatMap(node -> invocation.context().node(node).stream())
-                .map(StartInstructions::url)
+                .map(NodeStartupConfig::url)
                 .collect(Collectors.toSet());
-        return JoinOrder.of(StartInstructions.url(entry(chosen.node())), joiners, lost);
+        return JoinOrder.of(NodeStartupConfig.url(entry(chosen.node())), joiners, lost);
     }
 
     /** A backup that holds more than any survivor is the better thing to go on from. */
@@ -109,14 +109,14 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                     && invocation.contextStore().repositories().isEmpty();
             return none // that must not stop anybody
                     ? Optional.empty()
-                    : Optional.of("UNKNOWN: whether a backup has newer data, because " + ProblemWords.of(e));
+                    : Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }
-        List<CatalogueEntry> present = opened.present();
+        List<CatalogEntry> present = opened.present();
         BackupChains chains = BackupChains.of(present);
-        Optional<CatalogueEntry> furthest = present.stream()
+        Optional<CatalogEntry> furthest = present.stream()
                 .filter(entry -> entry.clusterId().equals(chosen.clusterId()))
                 .filter(entry -> chains.chain(entry.id()).isPresent())
-                .max(Comparator.comparingLong(CatalogueEntry::epoch).thenComparing(CatalogueEntry::last));
+                .max(Comparator.comparingLong(CatalogEntry::epoch).thenComparing(CatalogEntry::last));
         return furthest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))
                 .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index "
                         + entry.last().index()

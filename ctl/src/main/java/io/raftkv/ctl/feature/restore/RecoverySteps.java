@@ -2,15 +2,15 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.IrreversibleStep;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeProgress;
-import io.raftkv.ctl.base.cluster.Patience;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
+import io.raftkv.ctl.base.cluster.Timeouts;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.datadir.DataPlace;
+import io.raftkv.datadir.DataLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class RecoverySteps {
      * @param chosen the member that the cluster continues from
      */
     static List<Step> of(RecoveryParameters parameters, String operation, NodeGroup nodes, StoppedMember chosen) {
-        Node first = nodes.founder();
+        ManagedNode first = nodes.founder();
         List<String> ran = parameters.places().stream()
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
@@ -44,9 +44,9 @@ final class RecoverySteps {
                 first,
                 chosen,
                 nodes.cluster().patience());
-        List<DataPlace> places =
+        List<DataLocation> places =
                 parameters.places().stream().map(place -> place.in(operation)).toList();
-        NewEpoch epoch = new NewEpoch(nodes, places);
+        NewEpochStarter epoch = new NewEpochStarter(nodes, places);
         List<Step> steps = new ArrayList<>();
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", parameters.nodes()), nodes, ran, true, open::isProven, () -> {}));
@@ -54,9 +54,9 @@ final class RecoverySteps {
         steps.add(serve(
                 "start " + first.id() + ": it serves alone; from here on there is no way back",
                 epoch,
-                NewEpoch.FOUNDER));
+                NewEpochStarter.FOUNDER));
         for (int i = 1; i < places.size(); i++) {
-            Node joiner = nodes.all().get(i);
+            ManagedNode joiner = nodes.all().get(i);
             steps.add(new IrreversibleStep(
                     new SetAsideStep(
                             joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false),
@@ -70,7 +70,7 @@ final class RecoverySteps {
         return steps;
     }
 
-    private static Step serve(String name, NewEpoch epoch, int node) {
+    private static Step serve(String name, NewEpochStarter epoch, int node) {
         return new IrreversibleStep(
                 new StartInNewEpochStep(name, epoch, node),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");
@@ -82,7 +82,7 @@ final class RecoverySteps {
      * @param epochBefore of the member; a higher one is the proof
      */
     record OpenEpochStep(
-            String name, String clusterId, long epochBefore, Node node, StoppedMember member, Patience patience)
+            String name, String clusterId, long epochBefore, ManagedNode node, StoppedMember member, Timeouts patience)
             implements Step {
         /** From the files of a stopped node, else from its agent, which may just be starting. */
         @Override

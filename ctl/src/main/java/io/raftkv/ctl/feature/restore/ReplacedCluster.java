@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.restore;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandFormatException;
-import io.raftkv.command.Space;
-import io.raftkv.ctl.base.client.EarlierAgents;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.context.NodeEntry;
@@ -18,7 +18,7 @@ import io.raftkv.wal.SegmentInfo;
 import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalEntryType;
 import io.raftkv.wal.WalReport;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -74,7 +74,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     .filter(NodeStatus::isUp)
                     .findFirst()
                     .map(node -> invocation.client().at(node.http()).version())
-                    .filter(EarlierAgents::hasUsedTimes)
+                    .filter(LegacyHealthParser::hasUsedTimes)
                     .isPresent();
         } catch (CtlException goneMeanwhile) {
             return false; // a remark must not prevent the restore
@@ -256,8 +256,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             LocalDisk disk = new LocalDisk();
             Optional<SnapshotManifest> snapshot =
                     SnapshotStore.withoutDigests(disk, directory).newest().map(PublishedSnapshot::manifest);
-            Count count = new Count(after);
-            WalReport log = new WalScan(disk, directory)
+            OperationCounter count = new OperationCounter(after);
+            WalReport log = new WalScanner(disk, directory)
                     .upTo(upTo)
                     .run((entry, file, offset, lengthBytes) -> count.entry(entry));
             List<SegmentInfo> segments = log.segments();
@@ -293,13 +293,13 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                     holdsKeys));
         }
 
-        private static final class Count implements Command.Cases<Integer> {
+        private static final class OperationCounter implements Command.Visitor<Integer> {
             private final long after;
             private long all;
             private long later;
             private boolean isUnclear;
 
-            Count(long after) {
+            OperationCounter(long after) {
                 this.after = after;
             }
 
@@ -320,7 +320,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
 
             @Override
             public Integer write(Command.Write write) {
-                return write.space() == Space.DATA ? write.mutations().size() : 0;
+                return write.space() == KeyNamespace.DATA ? write.mutations().size() : 0;
             }
 
             @Override

@@ -39,7 +39,7 @@ public final class RestoreCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            try (Restore restore = Restore.prepare(invocation, options, true)) {
+            try (PreparedRestore restore = PreparedRestore.prepare(invocation, options, true)) {
                 invocation.print(restore.plan().report());
             }
             return ExitCode.OK;
@@ -77,7 +77,7 @@ public final class RestoreCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            try (Restore restore = Restore.prepare(invocation, options, change.dryRun())) {
+            try (PreparedRestore restore = PreparedRestore.prepare(invocation, options, change.dryRun())) {
                 if (!isPermitted(invocation, restore)) {
                     return ExitCode.OK;
                 }
@@ -87,7 +87,7 @@ public final class RestoreCommand extends GroupCommand {
         }
 
         /** Replacing another cluster's data takes more than a yes: the cluster's id, which nobody types by habit. */
-        private boolean isPermitted(Invocation invocation, Restore restore) throws IOException {
+        private boolean isPermitted(Invocation invocation, PreparedRestore restore) throws IOException {
             Confirmation confirmation = new Confirmation(invocation, change).aloud();
             Optional<String> other = restore.otherCluster();
             if (other.isEmpty()) {

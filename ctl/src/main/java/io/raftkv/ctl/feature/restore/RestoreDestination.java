@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.datadir.DataPlace;
+import io.raftkv.datadir.DataLocation;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param ran whether the node ran before
  */
 record RestoreDestination(String node, String data, String aside, boolean ran) {
-    public DataPlace in(String operation) {
-        return new DataPlace(Path.of(data), Optional.ofNullable(aside).map(Path::of), operation);
+    public DataLocation in(String operation) {
+        return new DataLocation(Path.of(data), Optional.ofNullable(aside).map(Path::of), operation);
     }
 }

@@ -4,17 +4,17 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.BackupIdCompletions;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.KeyPrefix;
+import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.WorkDirectoryOption;
-import io.raftkv.ctl.service.keys.TimedWrites;
+import io.raftkv.ctl.service.keys.TtlSupportCheck;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -121,11 +121,11 @@ final class RestoreKeysCommand extends CtlCommand {
         point.in(backups);
         Path directory = workDirectory.choose(invocation);
         Optional<String> living = Optional.ofNullable(invocation.survey().take().clusterId());
-        try (PastKeys then = PastKeys.open(invocation, selection(invocation, living), directory)) {
-            KeyChanges changes =
-                    KeyChanges.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
-            TimedWrites timed =
-                    new TimedWrites(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
+        try (PointInTimeView then = PointInTimeView.open(invocation, selection(invocation, living), directory)) {
+            KeyRestoreDiff changes =
+                    KeyRestoreDiff.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
+            TtlSupportCheck timed =
+                    new TtlSupportCheck(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
             Plan plan = plan(invocation.context().name(), living, then.point(), changes, timed);
             if (count(changes) == 0) {
                 invocation.print(
@@ -150,7 +150,7 @@ final class RestoreKeysCommand extends CtlCommand {
         };
     }
 
-    private long count(KeyChanges changes) {
+    private long count(KeyRestoreDiff changes) {
         long count = 0;
         for (KeyDiffKind kind : KeyDiffKind.values()) {
             count += isWanted(kind) ? changes.found(kind).count() : 0;
@@ -167,7 +167,7 @@ final class RestoreKeysCommand extends CtlCommand {
                 throw beyond;
             }
             invocation.say("No backup covers that point yet; backing up the newer log entries first");
-            FreshBackup.continueChain(invocation, point.repository().location(invocation));
+            RecentBackupOptions.continueChain(invocation, point.repository().location(invocation));
             return afterwards(invocation, living);
         }
     }
@@ -192,7 +192,7 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     private Plan plan(
-            String cluster, Optional<String> living, RestorePoint then, KeyChanges changes, TimedWrites timed) {
+            String cluster, Optional<String> living, RestorePoint then, KeyRestoreDiff changes, TtlSupportCheck timed) {
         List<String> steps = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
             KeyListPreview found = changes.found(kind);
@@ -213,7 +213,7 @@ final class RestoreKeysCommand extends CtlCommand {
         return new Plan("Restore keys in " + cluster + " as they were at " + words(then), steps, remarks);
     }
 
-    private List<String> leftAsTheyAre(KeyChanges changes) {
+    private List<String> leftAsTheyAre(KeyRestoreDiff changes) {
         List<String> left = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
             KeyListPreview found = changes.found(kind);
@@ -231,7 +231,7 @@ final class RestoreKeysCommand extends CtlCommand {
         return left;
     }
 
-    private static List<String> absent(KeyChanges changes) {
+    private static List<String> absent(KeyRestoreDiff changes) {
         List<AbsentKey> absent = changes.absent();
         List<String> lines = new ArrayList<>(absent.stream()
                 .limit(NAMED_MAX)
@@ -260,9 +260,10 @@ final class RestoreKeysCommand extends CtlCommand {
         return "index " + then.last().index() + ", " + Instant.ofEpochMilli(then.stampMillis());
     }
 
-    private Report report(Invocation invocation, RestorePoint then, KeyChanges changes, KeyRestoreResult written) {
+    private CommandReport report(
+            Invocation invocation, RestorePoint then, KeyRestoreDiff changes, KeyRestoreResult written) {
         String cluster = invocation.context().name();
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                 "KeysRestored",
                 new KeysRestored(
                         cluster,

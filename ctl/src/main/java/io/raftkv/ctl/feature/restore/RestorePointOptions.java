@@ -2,11 +2,11 @@ package io.raftkv.ctl.feature.restore;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
-import io.raftkv.ctl.base.context.HomePath;
+import io.raftkv.ctl.base.context.TildeExpander;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
-import io.raftkv.ctl.cli.GivenValue;
 import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.OptionValues;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.Repository;
@@ -59,10 +59,10 @@ final class RestorePointOptions {
             throw new CtlException(ExitCode.USAGE, "specify only one of --to-index, --to-time and --latest");
         }
         if (toIndex != null) {
-            return Optional.of(GivenValue.parse(() -> new RestoreTarget.AtIndex(toIndex)));
+            return Optional.of(OptionValues.parse(() -> new RestoreTarget.AtIndex(toIndex)));
         }
         if (toTime != null) {
-            Instant time = GivenValue.parse(() -> HumanTime.parse(toTime, begun, ZoneId.systemDefault()));
+            Instant time = OptionValues.parse(() -> HumanTime.parse(toTime, begun, ZoneId.systemDefault()));
             return Optional.of(new RestoreTarget.AtTime(time));
         }
         return latest ? Optional.of(RestoreTarget.LATEST) : Optional.empty();
@@ -83,7 +83,7 @@ final class RestorePointOptions {
         return isInRepository()
                 ? List.of()
                 : what.stream()
-                        .map(file -> HomePath.of(file).toAbsolutePath().normalize())
+                        .map(file -> TildeExpander.of(file).toAbsolutePath().normalize())
                         .toList();
     }
 

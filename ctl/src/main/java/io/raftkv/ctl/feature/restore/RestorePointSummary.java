@@ -4,7 +4,7 @@ import io.raftkv.backup.ArchivedState;
 import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.ctl.service.repository.BackupChain;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import java.time.Instant;
 import java.util.List;
 
@@ -42,13 +42,13 @@ record RestorePointSummary(
 
     /** The end of a chain whose last state is known, as its catalogue says. */
     static RestorePointSummary of(BackupChain chain) {
-        CatalogueEntry end = chain.end();
+        CatalogEntry end = chain.end();
         return new RestorePointSummary(
                 end.clusterId(),
                 end.last().term(),
                 end.last().index(),
                 chain.archives().stream()
-                        .mapToLong(CatalogueEntry::lastStampMillis)
+                        .mapToLong(CatalogEntry::lastStampMillis)
                         .max()
                         .orElseThrow(),
                 end.stateHash(),

@@ -6,7 +6,7 @@ import io.raftkv.backup.BackupManifest;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.RestorePoint;
 import io.raftkv.backup.VerifiedBackup;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ record RestorePreview(
                         RestorePointSummary.of(chain),
                         chain.end().epoch(),
                         chain.archives().stream()
-                                .mapToLong(CatalogueEntry::contentBytes)
+                                .mapToLong(CatalogEntry::contentBytes)
                                 .sum(),
                         Optional.empty()));
     }

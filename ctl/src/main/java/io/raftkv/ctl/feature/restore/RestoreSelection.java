@@ -9,7 +9,7 @@ import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.RepositoryOption;
 import io.raftkv.ctl.service.repository.BackupChain;
 import io.raftkv.ctl.service.repository.BackupChains;
-import io.raftkv.ctl.service.repository.CatalogueEntry;
+import io.raftkv.ctl.service.repository.CatalogEntry;
 import io.raftkv.ctl.service.repository.ChainSelection;
 import io.raftkv.ctl.service.repository.PointNotCoveredException;
 import io.raftkv.ctl.service.repository.Repository;
@@ -71,7 +71,7 @@ record RestoreSelection(
         BackupChain chain = chain(repository, options.id(), target, living, invocation.pinnedCluster(), notes);
         chain.doubt().ifPresent(notes::add);
         List<Path> archives = new ArrayList<>();
-        for (CatalogueEntry entry : chain.archives()) {
+        for (CatalogEntry entry : chain.archives()) {
             archives.add(repository.place(entry));
             if (repository.directory().isEmpty()) {
                 options.keyFile().requireNeeded(location, entry);
@@ -90,7 +90,7 @@ record RestoreSelection(
     /** Brings the archives of a remote repository to this machine. Does nothing when they are here. */
     void fetch() throws IOException {
         if (isRemote()) {
-            for (CatalogueEntry entry : chain.orElseThrow().archives()) {
+            for (CatalogEntry entry : chain.orElseThrow().archives()) {
                 Path file = repository.orElseThrow().file(entry);
                 if (entry.keyId() != null) {
                     BackupVerifier.requireEncrypted(file);
@@ -129,11 +129,11 @@ record RestoreSelection(
             Optional<String> pinned,
             List<String> notes)
             throws IOException {
-        List<CatalogueEntry> there = repository.present();
+        List<CatalogEntry> there = repository.present();
         if (id.isPresent()) {
             return chainOf(repository, repository.require(id.get()), BackupChains.of(there), target);
         }
-        List<CatalogueEntry> among = among(repository, there, living, pinned);
+        List<CatalogEntry> among = among(repository, there, living, pinned);
         BackupChains chains = BackupChains.of(among);
         if (target.isPresent()) {
             ChainSelection choice = choose(chains, there, target.get(), repository.location());
@@ -151,7 +151,7 @@ record RestoreSelection(
         return newest;
     }
 
-    private static String because(BackupChains chains, CatalogueEntry passedOver) {
+    private static String because(BackupChains chains, CatalogEntry passedOver) {
         return chains.chain(passedOver.id())
                 .flatMap(chain -> chain.end().doubt())
                 .map(doubt -> doubt + "; to use it anyway, specify its ID")
@@ -164,10 +164,10 @@ record RestoreSelection(
      * any, unless the context names another one. A cluster that was founded a moment ago in the place of a lost one may
      * have backups by now, with nothing in them: they are not meant where others hold keys.
      */
-    private static List<CatalogueEntry> among(
-            Repository repository, List<CatalogueEntry> there, Optional<String> living, Optional<String> pinned) {
+    private static List<CatalogEntry> among(
+            Repository repository, List<CatalogEntry> there, Optional<String> living, Optional<String> pinned) {
         Optional<String> known = pinned.or(() -> living);
-        List<CatalogueEntry> own = there.stream()
+        List<CatalogEntry> own = there.stream()
                 .filter(entry -> known.filter(entry.clusterId()::equals).isPresent())
                 .toList();
         boolean empty = own.stream().allMatch(entry -> entry.keyCount() == 0);
@@ -177,7 +177,7 @@ record RestoreSelection(
         Map<String, String> newest = new TreeMap<>();
         there.forEach(each -> newest.computeIfAbsent(
                 each.clusterId(),
-                cluster -> CatalogueEntry.newest(there.stream()
+                cluster -> CatalogEntry.newest(there.stream()
                                 .filter(entry -> entry.clusterId().equals(cluster))
                                 .toList())
                         .orElseThrow()
@@ -198,11 +198,11 @@ record RestoreSelection(
 
     /** Where this cluster has backups, another one's never take their place unless they are named. */
     private static ChainSelection choose(
-            BackupChains own, List<CatalogueEntry> there, RestoreTarget target, String where) {
+            BackupChains own, List<CatalogEntry> there, RestoreTarget target, String where) {
         try {
             return own.choose(target, where);
         } catch (PointNotCoveredException e) {
-            CatalogueEntry other;
+            CatalogEntry other;
             try {
                 other = BackupChains.of(there).choose(target, where).chain().end();
             } catch (PointNotCoveredException nowhere) {
@@ -218,7 +218,7 @@ record RestoreSelection(
     }
 
     private static BackupChain chainOf(
-            Repository repository, CatalogueEntry named, BackupChains chains, Optional<RestoreTarget> target) {
+            Repository repository, CatalogEntry named, BackupChains chains, Optional<RestoreTarget> target) {
         if (target.isPresent()) {
             return chains.chooseWith(named.id(), target.get(), repository.location())
                     .chain();
@@ -233,7 +233,7 @@ record RestoreSelection(
     }
 
     private static String alternative(BackupChain other) {
-        CatalogueEntry end = other.end();
+        CatalogEntry end = other.end();
         return "another backup chain also covers that point: cluster " + end.clusterId() + ", epoch " + end.epoch()
                 + "; the newest chain is used. To use the other chain, specify " + end.id();
     }

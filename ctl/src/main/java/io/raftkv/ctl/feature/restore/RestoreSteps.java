@@ -5,19 +5,19 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.cluster.AwaitVotersStep;
 import io.raftkv.ctl.base.cluster.Cluster;
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.cluster.SetAsideStep;
 import io.raftkv.ctl.base.host.NodeFiles;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.host.PrestartedCommand;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
 import io.raftkv.ctl.base.journal.UndoResult;
 import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.datadir.DataLocation;
 import io.raftkv.datadir.DataMove;
-import io.raftkv.datadir.DataPlace;
-import io.raftkv.datadir.MovedData;
+import io.raftkv.datadir.MovableDataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,16 +33,17 @@ import java.util.function.Consumer;
  * founds a new epoch from the archive, then the others with empty directories; seeding all of them would make as many
  * clusters.
  *
- * @param prover the agent's program, where there is one, for the {@link StateProof}
+ * @param prover the agent's program, where there is one, for the {@link RestoredStateVerifier}
  */
-record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgent> prover) {
+record RestoreSteps(
+        RestoreParameters parameters, String operation, Unpacker unpacker, Optional<OfflineAgentRunner> prover) {
     /** Number of the step that stops a cluster. */
     public static final int STOP = 2;
 
     /** Of one data directory on this machine, whose agent an operator has stopped and will start. */
     public List<Step> ofDirectory() {
-        MovedData data = NodeFiles.HERE.data(place(0));
-        Requirement unused = () -> data.move(DataMove.REQUIRE_UNUSED);
+        MovableDataDirectory data = NodeFiles.HERE.data(place(0));
+        Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
         String swap = place(0).aside()
                 .map(aside -> "set " + place(0).data() + " aside as "
                         + place(0).data().getParent().relativize(aside)
@@ -50,7 +51,7 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
                 .orElse("put the archive's snapshot and log into " + place(0).data());
         return List.of(
                 new UnpackStep("unpack the archive beside " + place(0).data(), this, data, unused),
-                new PutInPlaceStep(swap, data, unused, () -> {}));
+                new SwapDataStep(swap, data, unused, () -> {}));
     }
 
     /** @param beforeStop is given the directory that was unpacked, while the cluster still runs */
@@ -63,9 +64,9 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
                 .toList();
-        NewEpoch epoch = new NewEpoch(
+        NewEpochStarter epoch = new NewEpochStarter(
                 nodes, places.stream().map(place -> place.in(operation)).toList());
-        MovedData founding = epoch.data(NewEpoch.FOUNDER);
+        MovableDataDirectory founding = epoch.data(NewEpochStarter.FOUNDER);
         List<Step> steps = new ArrayList<>();
         steps.add(new UnpackStep(
                 founder + ": unpack the archive beside its data", this, founding, () -> requireRoomAtJoiners(nodes)));
@@ -88,13 +89,13 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
             }
         }
         String aside = place(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
-        steps.add(new PutInPlaceStep(
+        steps.add(new SwapDataStep(
                 founder + aside + " in its place",
                 founding,
                 () -> {},
                 () -> nodes.founder().service().stop(cluster.patience().stop())));
         String founds = "start " + founder + ": it founds a new epoch from the archive";
-        steps.add(new StartInNewEpochStep(founds, epoch, NewEpoch.FOUNDER));
+        steps.add(new StartInNewEpochStep(founds, epoch, NewEpochStarter.FOUNDER));
         for (int i = 1; i < places.size(); i++) {
             steps.add(new StartInNewEpochStep("start " + all.get(i) + ": it joins and receives the data", epoch, i));
         }
@@ -113,19 +114,19 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
     /** Each of them receives all data; one that could not would be noticed when the cluster is down already. */
     private void requireRoomAtJoiners(NodeGroup nodes) throws IOException {
         for (int i = 1; i < parameters.places().size(); i++) {
-            Node joiner = nodes.all().get(i);
+            ManagedNode joiner = nodes.all().get(i);
             RestoreSpaceCheck.require(
                     joiner.id(), joiner.files().view(), place(i).surroundings(), parameters.contentBytes());
         }
     }
 
-    private boolean isSwapped(NewEpoch epoch) throws IOException {
+    private boolean isSwapped(NewEpochStarter epoch) throws IOException {
         for (int i = 1; i < parameters.places().size(); i++) {
             if (!epoch.data(i).isSetAside()) {
                 return false;
             }
         }
-        return epoch.data(NewEpoch.FOUNDER).isInPlace();
+        return epoch.data(NewEpochStarter.FOUNDER).isInPlace();
     }
 
     /** Of the archives that this restore began with; every byte is verified. */
@@ -134,23 +135,24 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
             unpacker.unpack(parameters, directory, listener);
             return;
         }
-        try (StateProof proof = new StateProof(prover.get(), parameters.point(), directory)) {
+        try (RestoredStateVerifier proof = new RestoredStateVerifier(prover.get(), parameters.point(), directory)) {
             unpacker.unpack(parameters, directory, listener);
             listener.note("hashing every key");
             proof.require();
         }
     }
 
-    private DataPlace place(int index) {
+    private DataLocation place(int index) {
         return parameters.places().get(index).in(operation);
     }
 
     /** Fails where something does not hold that must, before it is worth beginning. */
-    interface Requirement {
+    interface Precondition {
         void check() throws IOException;
     }
 
-    record UnpackStep(String name, RestoreSteps restore, MovedData data, Requirement requirement) implements Step {
+    record UnpackStep(String name, RestoreSteps restore, MovableDataDirectory data, Precondition requirement)
+            implements Step {
         @Override
         public boolean isProven() throws IOException {
             return data.isUnpacked();
@@ -185,7 +187,8 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
      *
      * @param stop ends the agent, whoever has started it since
      */
-    record PutInPlaceStep(String name, MovedData data, Requirement requirement, Runnable stop) implements Step {
+    record SwapDataStep(String name, MovableDataDirectory data, Precondition requirement, Runnable stop)
+            implements Step {
         @Override
         public boolean isProven() throws IOException {
             return data.isInPlace();
@@ -214,12 +217,12 @@ record RestoreSteps(RestoreParameters parameters, String operation, Unpacker unp
      * key, while the old cluster still serves and before any client can write to the new one. Created before the
      * unpacking begins, so that the program has started by the time that ends.
      */
-    static final class StateProof implements Closeable {
+    static final class RestoredStateVerifier implements Closeable {
         private final RestorePointSummary point;
         private final PrestartedCommand hash;
 
         /** @param directory that {@code point} will have been unpacked into */
-        StateProof(OfflineAgent agent, RestorePointSummary point, Path directory) {
+        RestoredStateVerifier(OfflineAgentRunner agent, RestorePointSummary point, Path directory) {
             this.point = point;
             this.hash = agent.prepare(List.of(
                     "hash",

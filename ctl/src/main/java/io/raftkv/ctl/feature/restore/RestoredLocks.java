@@ -6,8 +6,8 @@ import io.raftkv.api.kv.SessionsResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.client.StoredEntry;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +79,7 @@ record RestoredLocks(List<RestoredLock> locks, Optional<String> incomplete) {
         return problem instanceof AgentException response && response.errorCode() == code;
     }
 
-    void addTo(Report report) {
+    void addTo(CommandReport report) {
         for (RestoredLock lock : locks) {
             String holder = ("session " + lock.session() + " " + lock.sessionName()).strip();
             report.line("  restored lock  ", lock.key(), "  revision ", lock.revision(), "  ", holder);

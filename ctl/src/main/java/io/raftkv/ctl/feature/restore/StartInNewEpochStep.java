@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.restore;
 
-import io.raftkv.ctl.base.cluster.Node;
+import io.raftkv.ctl.base.cluster.ManagedNode;
 import io.raftkv.ctl.base.cluster.NodeSteps;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.base.journal.Step;
@@ -13,10 +13,10 @@ import java.io.IOException;
  *
  * @param node its number
  */
-record StartInNewEpochStep(String name, NewEpoch epoch, int node) implements Step {
+record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) implements Step {
     @Override
     public boolean isProven() {
-        Node started = epoch.node(node);
+        ManagedNode started = epoch.node(node);
         return !started.service().status().isDown() && started.isReady();
     }
 

@@ -15,10 +15,15 @@ import java.util.List;
  * @param before the last thing to do while they run
  */
 record StopAllNodesStep(
-        String name, NodeGroup nodes, List<String> ran, boolean early, StopAllNodesStep.Question over, Runnable before)
+        String name,
+        NodeGroup nodes,
+        List<String> ran,
+        boolean early,
+        StopAllNodesStep.CompletionCheck over,
+        Runnable before)
         implements Step {
     @FunctionalInterface
-    interface Question {
+    interface CompletionCheck {
         boolean ask() throws IOException;
     }
 

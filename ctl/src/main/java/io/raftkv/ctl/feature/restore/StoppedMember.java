@@ -6,7 +6,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.HostException;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.cli.Invocation;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /** What the agent's own program says of a stopped node's data, and does with it. */
 final class StoppedMember {
     private final String node;
-    private final OfflineAgent agent;
+    private final OfflineAgentRunner agent;
     private final String directory;
 
     /** On the machine of this node. */
@@ -26,7 +26,7 @@ final class StoppedMember {
         this.agent = invocation.hosts().offlineAgent(entry).asOwnerOf(directory);
     }
 
-    private record Answer(ExitCode exitCode, JsonNode json) {}
+    private record CommandOutput(ExitCode exitCode, JsonNode json) {}
 
     /**
      * Reads every byte that the member needs, which can take long.
@@ -48,7 +48,7 @@ final class StoppedMember {
         if (!fenced.isEmpty()) {
             return Optional.of(survivor(report, SurvivorHealth.UNUSABLE, "it is " + fenced));
         }
-        Answer check = run("check");
+        CommandOutput check = run("check");
         return Optional.of(
                 switch (check.exitCode()) {
                     case OK -> survivor(report, SurvivorHealth.WHOLE, null);
@@ -145,18 +145,18 @@ final class StoppedMember {
         run("recover", "--take-back");
     }
 
-    private Answer run(String... words) {
+    private CommandOutput run(String... words) {
         return run(agent, words);
     }
 
-    private Answer run(OfflineAgent by, String... words) {
+    private CommandOutput run(OfflineAgentRunner by, String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.addAll(List.of("-o", "json", "--", directory));
         StringBuilder text = new StringBuilder();
         ExitCode exitCode =
                 by.run(arguments, line -> text.append(line).append('\n')).exitCode();
         try {
-            return new Answer(exitCode, Json.mapper().readTree(text.toString()));
+            return new CommandOutput(exitCode, Json.mapper().readTree(text.toString()));
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,

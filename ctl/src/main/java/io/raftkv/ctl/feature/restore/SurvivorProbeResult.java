@@ -15,11 +15,11 @@ record SurvivorProbeResult(
         return running.isEmpty();
     }
 
-    QuorumLoss loss() {
+    QuorumLossCheck loss() {
         List<String> down = survivors.stream()
                 .map(Survivor::node)
                 .filter(node -> !running.contains(node))
                 .toList();
-        return new QuorumLoss(survivors, Set.copyOf(down), members);
+        return new QuorumLossCheck(survivors, Set.copyOf(down), members);
     }
 }

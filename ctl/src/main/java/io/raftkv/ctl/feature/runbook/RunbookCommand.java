@@ -3,7 +3,7 @@ package io.raftkv.ctl.feature.runbook;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -37,7 +37,8 @@ public final class RunbookCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) {
             List<RunbookPage> pages = RunbookPages.all();
             Table table = Table.of(Column.left("PAGE"), Column.left("ABOUT"));
-            Report report = Report.of("RunbookList", new PageList(pages)).table(table);
+            CommandReport report =
+                    CommandReport.of("RunbookList", new PageList(pages)).table(table);
             for (RunbookPage page : pages) {
                 table.row(page.name(), page.about());
                 report.name(page.name());
@@ -73,7 +74,7 @@ public final class RunbookCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
             RunbookPage page = RunbookPages.find(name);
-            Report report = Report.of("RunbookPage", new ShownPage(page.name(), page.text()))
+            CommandReport report = CommandReport.of("RunbookPage", new ShownPage(page.name(), page.text()))
                     .name(page.name());
             boolean code = false;
             List<String> paragraph = new ArrayList<>();
@@ -111,7 +112,7 @@ public final class RunbookCommand extends GroupCommand {
             return !line.isBlank() && !line.matches("(#|\\||\\s*(- |\\d+\\. )).*");
         }
 
-        private static void flush(List<String> paragraph, Report report) {
+        private static void flush(List<String> paragraph, CommandReport report) {
             if (paragraph.isEmpty()) {
                 return;
             }
@@ -124,7 +125,7 @@ public final class RunbookCommand extends GroupCommand {
         }
 
         /** In columns if those fit on a page; otherwise each row is a paragraph. */
-        private static void flushTable(List<String> rows, Report report) {
+        private static void flushTable(List<String> rows, CommandReport report) {
             List<String[]> cells = rows.stream()
                     .map(row -> CELL_BORDER.split(plain(row).replace("`", "").replaceAll("^\\| *| *\\|$", ""), -1))
                     .toList();

@@ -2,8 +2,8 @@ package io.raftkv.ctl.feature.status;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.ClusterSurvey;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
@@ -31,7 +31,7 @@ public final class HealthCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        ClusterSurvey survey = invocation.survey();
+        ClusterProbe survey = invocation.survey();
         Optional<Deadline> deadline = invocation.givenTimeout().map(Deadline::in);
         boolean repeated = watching.watch() || exitWhenHealthy;
         while (true) {

@@ -3,13 +3,13 @@ package io.raftkv.ctl.feature.status;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.client.Deadline;
 import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterProbe;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.cluster.ClusterSurvey;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.diagnosis.Note;
+import io.raftkv.ctl.service.diagnosis.ClusterNote;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -33,34 +33,35 @@ public final class StatusCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        ClusterSurvey survey = invocation.survey();
-        Asides asides = null;
+        ClusterProbe survey = invocation.survey();
+        Notices asides = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {
             ClusterStatus status = survey.takeTwice();
             if (asides == null || asides.stale().isOver() || !asides.since().fits(status)) {
-                asides = Asides.of(invocation, status);
+                asides = Notices.of(invocation, status);
             }
             invocation.output().printNext(asides.with(status));
             watching.pause();
         }
         ClusterStatus status = survey.takeTwice();
-        invocation.print(Asides.of(invocation, status).with(status));
+        invocation.print(Notices.of(invocation, status).with(status));
         return status.verdict() == ClusterVerdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
     /** What changes so seldom that {@code --watch} does not ask for it each time. */
-    private record Asides(List<ClusterFinding> reminders, List<Note> notes, SinceWhen since, Deadline stale) {
+    private record Notices(
+            List<ClusterFinding> reminders, List<ClusterNote> notes, FindingStartTimes since, Deadline stale) {
         private static final Duration KEPT = Duration.ofMinutes(1);
 
-        static Asides of(Invocation invocation, ClusterStatus status) {
-            return new Asides(
-                    Reminders.of(invocation, status),
-                    Note.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
-                    new SinceWhen(invocation, status),
+        static Notices of(Invocation invocation, ClusterStatus status) {
+            return new Notices(
+                    ExpiryWarnings.of(invocation, status),
+                    ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
+                    new FindingStartTimes(invocation, status),
                     Deadline.in(KEPT));
         }
 
-        Report with(ClusterStatus status) {
+        CommandReport with(ClusterStatus status) {
             return StatusReport.status(since.dated(status), reminders, notes);
         }
     }

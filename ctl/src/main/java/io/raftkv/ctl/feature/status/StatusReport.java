@@ -7,13 +7,13 @@ import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.service.diagnosis.Note;
-import io.raftkv.ctl.service.history.Onsets;
+import io.raftkv.ctl.service.diagnosis.ClusterNote;
+import io.raftkv.ctl.service.history.ProblemStartTimes;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,11 +23,12 @@ final class StatusReport {
 
     private StatusReport() {}
 
-    private record Shown(@JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<Note> notes) {}
+    private record StatusView(
+            @JsonUnwrapped ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {}
 
     /** The one screen: headline, one row per node, what is wrong. */
-    static Report status(ClusterStatus status, List<ClusterFinding> reminders, List<Note> notes) {
-        Report report = Report.of("ClusterStatus", new Shown(status, reminders, notes))
+    static CommandReport status(ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {
+        CommandReport report = CommandReport.of("ClusterStatus", new StatusView(status, reminders, notes))
                 .sentence(
                         "CLUSTER ".length(),
                         Cell.of("CLUSTER ", TextStyle.STRONG),
@@ -47,8 +48,8 @@ final class StatusReport {
     }
 
     /** The verdict, and the findings that led to it. */
-    static Report health(ClusterStatus status) {
-        Report report = Report.of("ClusterHealth", status)
+    static CommandReport health(ClusterStatus status) {
+        CommandReport report = CommandReport.of("ClusterHealth", status)
                 .sentence(
                         INDENT,
                         Cell.of(status.verdict(), style(status.verdict())),
@@ -62,7 +63,7 @@ final class StatusReport {
         return report;
     }
 
-    private static void addFindings(Report report, List<ClusterFinding> findings) {
+    private static void addFindings(CommandReport report, List<ClusterFinding> findings) {
         for (ClusterFinding finding : findings) {
             report.sentence(
                     INDENT,
@@ -71,7 +72,8 @@ final class StatusReport {
                     finding.node() == null ? "" : " " + finding.node(),
                     ": ",
                     finding.evidence());
-            Onsets.inWords(finding).ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
+            ProblemStartTimes.inWords(finding)
+                    .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (finding.remedy() != null) {
                 report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
             }

@@ -8,10 +8,10 @@ import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.NodeStatus;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -73,7 +73,7 @@ public final class TopCommand extends CtlCommand {
      * @param p99Millis of reads and writes together
      * @param details more about it, for the view of one node
      */
-    private record Pace(
+    private record NodeActivity(
             String id,
             String role,
             String state,
@@ -85,16 +85,16 @@ public final class TopCommand extends CtlCommand {
             Long lag,
             @JsonIgnore Map<String, Object> details) {}
 
-    private record Paces(String cluster, String leader, List<Pace> nodes) {}
+    private record ClusterActivity(String cluster, String leader, List<NodeActivity> nodes) {}
 
     @Override
     protected ExitCode run(Invocation invocation) {
         Duration each = interval();
-        Comparator<Pace> order = Comparator.comparing(Pace::id);
+        Comparator<NodeActivity> order = Comparator.comparing(NodeActivity::id);
         String opened = null;
-        Paces last = sample(invocation);
-        try (KeyPresses keys = KeyPresses.of(invocation.output().console())) {
-            List<Pace> shown =
+        ClusterActivity last = sample(invocation);
+        try (KeyPressReader keys = KeyPressReader.of(invocation.output().console())) {
+            List<NodeActivity> shown =
                     invocation.output().console().outTerminal() ? show(invocation, last, order, opened) : List.of();
             for (int refreshes = 0; count == null || refreshes < count; refreshes++) {
                 Deadline next = Deadline.in(each);
@@ -122,9 +122,10 @@ public final class TopCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private static List<Pace> show(Invocation invocation, Paces paces, Comparator<Pace> order, String opened) {
-        List<Pace> rows = paces.nodes().stream().sorted(order).toList();
-        Report report = report(new Paces(paces.cluster(), paces.leader(), rows), opened);
+    private static List<NodeActivity> show(
+            Invocation invocation, ClusterActivity paces, Comparator<NodeActivity> order, String opened) {
+        List<NodeActivity> rows = paces.nodes().stream().sorted(order).toList();
+        CommandReport report = report(new ClusterActivity(paces.cluster(), paces.leader(), rows), opened);
         if (invocation.output().console().outTerminal()) {
             report.line(Cell.of(KEYS, TextStyle.FAINT));
         }
@@ -140,44 +141,44 @@ public final class TopCommand extends CtlCommand {
         }
     }
 
-    private static Optional<Comparator<Pace>> order(int key) {
+    private static Optional<Comparator<NodeActivity>> order(int key) {
         return switch (key) {
-            case 'o' -> Optional.of(descending(Pace::operations));
-            case 'p' -> Optional.of(descending(Pace::p99Millis));
-            case 'e' -> Optional.of(descending(Pace::errors));
+            case 'o' -> Optional.of(descending(NodeActivity::operations));
+            case 'p' -> Optional.of(descending(NodeActivity::p99Millis));
+            case 'e' -> Optional.of(descending(NodeActivity::errors));
             case 'l' -> Optional.of(descending(pace -> pace.lag() == null ? null : (double) pace.lag()));
-            case 'n' -> Optional.of(Comparator.comparing(Pace::id));
+            case 'n' -> Optional.of(Comparator.comparing(NodeActivity::id));
             default -> Optional.empty();
         };
     }
 
-    private static Comparator<Pace> descending(Function<Pace, Double> figure) {
+    private static Comparator<NodeActivity> descending(Function<NodeActivity, Double> figure) {
         return Comparator.comparing(figure, Comparator.nullsLast(Comparator.reverseOrder()));
     }
 
-    private Paces sample(Invocation invocation) {
+    private ClusterActivity sample(Invocation invocation) {
         ClusterStatus status = invocation.survey().take();
-        List<Pace> paces = status.nodes().stream()
+        List<NodeActivity> paces = status.nodes().stream()
                 .map(node -> pace(invocation, node, status.leader()))
                 .toList();
-        return new Paces(status.name(), status.leader(), paces);
+        return new ClusterActivity(status.name(), status.leader(), paces);
     }
 
-    private Pace pace(Invocation invocation, NodeStatus node, String leader) {
+    private NodeActivity pace(Invocation invocation, NodeStatus node, String leader) {
         Optional<Sample> now = figures(invocation, node);
         Optional<Sample> earlier = Optional.ofNullable(samples.remove(node.id()))
                 .filter(sample -> now.filter(sample::isOfSameProcess).isPresent());
         now.ifPresent(sample -> samples.put(node.id(), sample));
         Long lag = node.id().equals(leader) ? null : node.lag();
         if (earlier.isEmpty()) {
-            return new Pace(
+            return new NodeActivity(
                     node.id(), node.role(), node.state(), null, null, null, null, node.walBytes(), lag, Map.of());
         }
         MetricsSample done = now.get().figures().since(earlier.get().figures());
         double seconds = now.get().secondsSince(earlier.get());
         double reads = done.sum(OPERATIONS, "operation=\"get\"");
         double hits = done.sum(OPERATIONS, "operation=\"get\"", "status=\"cache_hit\"");
-        return new Pace(
+        return new NodeActivity(
                 node.id(),
                 node.role(),
                 node.state(),
@@ -232,9 +233,9 @@ public final class TopCommand extends CtlCommand {
         return millis >= 1 ? Math.round(millis) + "ms" : Math.round(millis * 1000) + "us";
     }
 
-    private static Report report(Paces paces, String opened) {
-        Report report = Report.of("ClusterPace", paces);
-        Optional<Pace> one =
+    private static CommandReport report(ClusterActivity paces, String opened) {
+        CommandReport report = CommandReport.of("ClusterPace", paces);
+        Optional<NodeActivity> one =
                 paces.nodes().stream().filter(pace -> pace.id().equals(opened)).findFirst();
         if (one.isPresent()) {
             report.line(
@@ -253,7 +254,7 @@ public final class TopCommand extends CtlCommand {
                 Column.right("CACHE HIT"),
                 Column.right("WAL"),
                 Column.right("LAG"));
-        for (Pace pace : paces.nodes()) {
+        for (NodeActivity pace : paces.nodes()) {
             table.row(
                     Cell.of(pace.id(), pace.id().equals(paces.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
                     pace.role(),
@@ -269,7 +270,7 @@ public final class TopCommand extends CtlCommand {
             report.name(pace.id());
         }
         double all = paces.nodes().stream()
-                .map(Pace::operations)
+                .map(NodeActivity::operations)
                 .filter(Objects::nonNull)
                 .mapToDouble(Double::doubleValue)
                 .sum();

@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.base.cluster.UnmetCondition;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.ProgressBar;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import java.time.Duration;
@@ -47,7 +47,7 @@ public final class WaitCommand extends CtlCommand {
         Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
         Cluster cluster = invocation.cluster();
         ClusterStatus[] last = new ClusterStatus[1];
-        try (Progress progress = invocation.output().waiting("waiting for " + condition)) {
+        try (ProgressBar progress = invocation.output().waiting("waiting for " + condition)) {
             cluster.patience()
                     .until(
                             timeout,

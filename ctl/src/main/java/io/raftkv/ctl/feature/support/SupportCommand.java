@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "support",
         description = "Collect diagnostic data for a support request or bug report.",
-        subcommands = BundleCommand.class)
+        subcommands = SupportBundleCommand.class)
 public final class SupportCommand extends GroupCommand {}

@@ -22,12 +22,12 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
     }
 
     /** @param everyNode whether all nodes have told their events: only then is a gap a time without a leader */
-    List<Entry> entries(boolean everyNode) {
+    List<TimelineEntry> entries(boolean everyNode) {
         if (won == null) {
             return List.of(everyNode ? leaderless() : end.entry());
         }
         boolean again = won.node().equals(before);
-        Entry entry = Entry.at(
+        TimelineEntry entry = TimelineEntry.at(
                         won.time(),
                         TimelineCategory.LEADER,
                         TimelineSeverity.WARNING,
@@ -40,15 +40,15 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
             return List.of(entry);
         }
         Duration gap = Duration.between(end.time(), won.time());
-        if (gap.compareTo(Leadership.ELECTION_MAX) > 0) {
+        if (gap.compareTo(LeadershipHistory.ELECTION_MAX) > 0) {
             return List.of(leaderless(), entry);
         }
         return List.of(
                 gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap) + " without a leader"));
     }
 
-    private Entry leaderless() {
-        return Entry.at(
+    private TimelineEntry leaderless() {
+        return TimelineEntry.at(
                         end.time(),
                         TimelineCategory.LEADER,
                         TimelineSeverity.FAILURE,

@@ -2,7 +2,7 @@ package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.history.HistoryEvent;
 import io.raftkv.ctl.base.output.HumanSize;
-import io.raftkv.ctl.service.history.NodePast;
+import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** An {@link HistoryEvent} of one node, at its time by this machine's clock. */
 record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
     /** The oldest first. */
-    static List<NodeEvent> of(List<NodePast> pasts) {
+    static List<NodeEvent> of(List<NodeHistory> pasts) {
         return pasts.stream()
                 .flatMap(past -> past.events().stream()
                         .map(event -> new NodeEvent(
@@ -39,11 +39,11 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
     }
 
     /** As a line of its own. */
-    Entry entry() {
+    TimelineEntry entry() {
         TimelineCategory kind = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
                 ? TimelineCategory.LEADER
                 : TimelineCategory.NODE;
-        return Entry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
+        return TimelineEntry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
     }
 
     /** What a line has to add if this is all that tells the time. */

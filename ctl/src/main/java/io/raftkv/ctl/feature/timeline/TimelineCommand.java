@@ -2,11 +2,11 @@ package io.raftkv.ctl.feature.timeline;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
-import io.raftkv.ctl.base.output.Stretch;
+import io.raftkv.ctl.base.output.TimeRange;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.PrometheusOptions;
-import io.raftkv.ctl.service.history.NodePast;
+import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -37,7 +37,7 @@ public final class TimelineCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start of the period: " + Stretch.FORMS + " (default: 24h before --until).")
+            description = "Start of the period: " + TimeRange.FORMS + " (default: 24h before --until).")
     private String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
@@ -53,14 +53,14 @@ public final class TimelineCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
-        Stretch stretch = Stretch.parse(since, until, USUAL, now, zone);
+        TimeRange stretch = TimeRange.parse(since, until, USUAL, now, zone);
         ClusterStatus status = invocation.survey().take();
-        Inquiry inquiry = new Inquiry(invocation, status, stretch, now);
-        Sources sources = inquiry.ask(prometheus.server(invocation));
-        List<Entry> entries = all ? Story.unfolded(sources, stretch) : Story.folded(sources, stretch);
+        TimelineCollector inquiry = new TimelineCollector(invocation, status, stretch, now);
+        TimelineSources sources = inquiry.ask(prometheus.server(invocation));
+        List<TimelineEntry> entries = all ? Timeline.unfolded(sources, stretch) : Timeline.folded(sources, stretch);
         invocation.print(
                 new TimelineReport(invocation.context().name(), stretch, zone, sources, inquiry.gaps()).of(entries));
-        boolean whole = inquiry.gaps().stream().allMatch(gap -> gap.reason().equals(NodePast.TOO_OLD));
+        boolean whole = inquiry.gaps().stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
         return whole ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

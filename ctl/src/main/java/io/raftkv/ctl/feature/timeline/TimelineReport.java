@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkv.api.history.HistoryResolution;
 import io.raftkv.ctl.base.output.Cell;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.ctl.base.output.Report;
-import io.raftkv.ctl.base.output.Stretch;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
-import io.raftkv.ctl.service.history.NodePast;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.history.NodeHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A story for people and for programs, with notes on what it lacks and on what was corrected. */
-record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sources, List<TimelineGap> gaps) {
+record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSources sources, List<TimelineGap> gaps) {
     private static final Duration CLOCKS_APART_MIN = Duration.ofSeconds(1);
 
     private record Document(
@@ -46,7 +46,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
             String text,
             Long amount,
             int count) {
-        static Item of(Entry entry) {
+        static Item of(TimelineEntry entry) {
             return new Item(
                     iso(entry.time()),
                     entry.until() == null || entry.until().equals(entry.time()) ? null : iso(entry.until()),
@@ -60,14 +60,14 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         }
     }
 
-    Report of(List<Entry> entries) {
+    CommandReport of(List<TimelineEntry> entries) {
         List<String> notes = notes();
         Map<String, Long> clocks = new TreeMap<>();
         sources.hours().stream()
                 .filter(past -> past.missing().isEmpty())
                 .forEach(past -> clocks.put(past.id(), past.clockAhead().toMillis()));
         List<Item> items = entries.stream().map(Item::of).toList();
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                         "Timeline",
                         new Document(cluster, iso(stretch.since()), iso(stretch.until()), items, clocks, gaps, notes))
                 .heading(
@@ -82,8 +82,9 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return report;
     }
 
-    private Table table(List<Entry> entries) {
-        Instant first = entries.stream().map(Entry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
+    private Table table(List<TimelineEntry> entries) {
+        Instant first =
+                entries.stream().map(TimelineEntry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
         Instant last = stretch.until().minusMillis(1);
         String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
         boolean clocksChange =
@@ -93,7 +94,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
                 Column.right("DURATION"),
                 Column.left("KIND").wide(),
                 Column.left("EVENT"));
-        for (Entry entry : entries) {
+        for (TimelineEntry entry : entries) {
             String time = format(
                     day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
             table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
@@ -101,7 +102,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return table;
     }
 
-    private static String length(Entry entry) {
+    private static String length(TimelineEntry entry) {
         if (entry.until() == null) {
             return "ongoing";
         }
@@ -109,7 +110,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return length.toSeconds() < 1 ? "" : HumanDuration.of(length);
     }
 
-    private static TextStyle style(Entry entry) {
+    private static TextStyle style(TimelineEntry entry) {
         return switch (entry.weight()) {
             case ROUTINE -> TextStyle.FAINT;
             case NOTICE -> TextStyle.PLAIN;
@@ -123,17 +124,17 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         Map<String, List<String>> nodesByNote = new LinkedHashMap<>();
         for (TimelineGap gap : gaps) {
             String note =
-                    gap.reason().equals(NodePast.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
+                    gap.reason().equals(NodeHistory.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
         }
-        for (NodePast past : sources.hours()) {
+        for (NodeHistory past : sources.hours()) {
             for (String note : notesOn(past)) {
                 nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(past.id());
             }
         }
         List<String> notes = new ArrayList<>();
         nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
-        Instant border = Sources.minutesSince(sources.now());
+        Instant border = TimelineSources.minutesSince(sources.now());
         if (stretch.since().isBefore(border)
                 && sources.hours().stream()
                         .anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
@@ -142,7 +143,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
         return notes;
     }
 
-    private List<String> notesOn(NodePast past) {
+    private List<String> notesOn(NodeHistory past) {
         List<String> notes = new ArrayList<>();
         Duration ahead = past.clockAhead();
         if (ahead.abs().compareTo(CLOCKS_APART_MIN) >= 0) {
@@ -157,7 +158,7 @@ record TimelineReport(String cluster, Stretch stretch, ZoneId zone, Sources sour
     }
 
     /** The first thing that a node remembers is its start. */
-    private static Instant beginning(NodePast past, Instant oldestHour) {
+    private static Instant beginning(NodeHistory past, Instant oldestHour) {
         return past.events().stream()
                 .map(event -> event.time())
                 .findFirst()

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.tls;
 
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.util.List;
 
 /**
@@ -12,7 +12,7 @@ import java.util.List;
  * @param clientCertificates whether the nodes ask clients for one
  */
 record CaRotationParameters(
-        RollingChange rolling,
+        RollingUpdate rolling,
         List<String> former,
         boolean makes,
         boolean crossSigned,

@@ -2,15 +2,15 @@ package io.raftkv.ctl.feature.tls;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.service.credentials.Authority;
-import io.raftkv.ctl.service.credentials.NodeNames;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.SubjectAltNames;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.IssuedCertificate;
@@ -66,9 +66,10 @@ final class TlsAddCommand extends CtlCommand {
     private ChangeOptions change;
 
     /** @param file with certificate and key */
-    private record Added(String name, String file, String ca, String sha256, long notAfterMs, List<String> names) {
-        static Added of(String name, String file, String ca, IssuedCertificate issued, List<String> names) {
-            return new Added(
+    private record IssueResult(
+            String name, String file, String ca, String sha256, long notAfterMs, List<String> names) {
+        static IssueResult of(String name, String file, String ca, IssuedCertificate issued, List<String> names) {
+            return new IssueResult(
                     name,
                     file,
                     ca,
@@ -77,9 +78,9 @@ final class TlsAddCommand extends CtlCommand {
                     names);
         }
 
-        Report report() {
+        CommandReport report() {
             String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
-            return Report.of("Certificate", this)
+            return CommandReport.of("Certificate", this)
                     .line(name, " has a certificate valid until ", TlsCommand.day(notAfterMs), hosts)
                     .line("certificate and key: ", file)
                     .line("CA: ", ca)
@@ -90,7 +91,7 @@ final class TlsAddCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         checkUsage();
-        Authority authority = ContextAuthority.load(invocation);
+        CertificateAuthority authority = ContextCaLoader.load(invocation);
         return out == null ? onHost(invocation, authority) : inFile(invocation, authority);
     }
 
@@ -120,11 +121,11 @@ final class TlsAddCommand extends CtlCommand {
         }
     }
 
-    private ExitCode inFile(Invocation invocation, Authority authority) throws IOException {
+    private ExitCode inFile(Invocation invocation, CertificateAuthority authority) throws IOException {
         String name = node == null ? client : node;
         List<String> hosts = List.of();
         if (node != null) {
-            NodeNames names = new NodeNames(node);
+            SubjectAltNames names = new SubjectAltNames(node);
             invocation.context().node(node).ifPresent(names::add);
             hosts = completed(names);
         }
@@ -132,21 +133,21 @@ final class TlsAddCommand extends CtlCommand {
             return ExitCode.OK;
         }
         IssuedCertificate issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
-        Authority.write(out, authority.pem(issued));
+        CertificateAuthority.write(out, authority.pem(issued));
         invocation.print(
-                Added.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
+                IssueResult.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
                         .report());
         if (node == null) {
             invocation.say("this certificate also grants access to any Raft port that trusts this CA, unless the"
-                    + " node sets raft.tls.peer_name: " + Authority.MEMBER);
+                    + " node sets raft.tls.peer_name: " + CertificateAuthority.MEMBER);
         }
         return ExitCode.OK;
     }
 
-    private ExitCode onHost(Invocation invocation, Authority authority) throws IOException {
+    private ExitCode onHost(Invocation invocation, CertificateAuthority authority) throws IOException {
         TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
         List<String> hosts = completed(there.names(there.configuration(), there.replaced(authority)));
-        Uptake uptake = new Uptake(invocation, there);
+        CertificateReloadCheck uptake = new CertificateReloadCheck(invocation, there);
         String file = there.nodeFile().path();
         String ca = there.caFile().path();
         List<String> steps = List.of(
@@ -156,7 +157,7 @@ final class TlsAddCommand extends CtlCommand {
         }
         IssuedCertificate issued = authority.forNode(node, hosts);
         there.put(authority, issued);
-        invocation.print(Added.of(node, file, ca, issued, hosts).report());
+        invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
         if (!uptake.readsTheFile()) {
             invocation.say(node + " does not report using this file. To enable TLS: raftkvctl access enable");
             return ExitCode.OK;
@@ -166,7 +167,7 @@ final class TlsAddCommand extends CtlCommand {
         return obstacle.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private List<String> completed(NodeNames names) {
+    private List<String> completed(SubjectAltNames names) {
         more.forEach(names::add);
         return names.all();
     }

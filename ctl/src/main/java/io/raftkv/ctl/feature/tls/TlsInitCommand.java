@@ -3,14 +3,14 @@ package io.raftkv.ctl.feature.tls;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.Authority;
-import io.raftkv.ctl.service.credentials.Succession;
+import io.raftkv.ctl.service.credentials.CaRotation;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.PemFiles;
@@ -46,7 +46,7 @@ final class TlsInitCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Made(Path certificate, Path key, String sha256, long notAfterMs, boolean created) {}
+    private record InitResult(Path certificate, Path key, String sha256, long notAfterMs, boolean created) {}
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
@@ -58,21 +58,22 @@ final class TlsInitCommand extends CtlCommand {
                     "a CA belongs to a context, but no context is selected",
                     "raftkvctl context add NAME --endpoints URL");
         }
-        Path directory = ContextAuthority.directory(invocation);
+        Path directory = ContextCaLoader.directory(invocation);
         if (replace) {
-            replace(invocation, new Succession(directory));
+            replace(invocation, new CaRotation(directory));
             return ExitCode.OK;
         }
         boolean creates = !Files.exists(directory);
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
         if (!creates || new Confirmation(invocation, change).permitsUnasked(plan)) {
-            Authority authority = creates ? Authority.create(directory, context) : ContextAuthority.load(invocation);
+            CertificateAuthority authority =
+                    creates ? CertificateAuthority.create(directory, context) : ContextCaLoader.load(invocation);
             invocation.print(report(context, authority, creates));
         }
         return ExitCode.OK;
     }
 
-    private void replace(Invocation invocation, Succession succession) throws IOException {
+    private void replace(Invocation invocation, CaRotation succession) throws IOException {
         String context = invocation.context().name();
         List<X509Certificate> known = succession.known();
         Set<X509Certificate> former = new LinkedHashSet<>(known);
@@ -90,18 +91,18 @@ final class TlsInitCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
-                    Authority.ROTATE_COMMAND);
+                    CertificateAuthority.ROTATE_COMMAND);
         }
         if (creates) {
             List<X509Certificate> replaced = List.copyOf(former);
             if (!new Confirmation(invocation, change).permits(plan(context, succession, replaced))) {
                 return;
             }
-            Authority.makeDirectory(succession.directory());
-            succession.begin(Authority.successor(context, replaced), replaced, Optional.empty());
+            CertificateAuthority.makeDirectory(succession.directory());
+            succession.begin(CertificateAuthority.successor(context, replaced), replaced, Optional.empty());
         }
-        invocation.print(report(context, ContextAuthority.load(invocation), creates)
-                .line("the nodes still use the old CA; continue with: ", Authority.ROTATE_COMMAND));
+        invocation.print(report(context, ContextCaLoader.load(invocation), creates)
+                .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND));
     }
 
     /** Where the whole directory is lost, only the nodes still have the certificate of their CA. */
@@ -119,14 +120,14 @@ final class TlsInitCommand extends CtlCommand {
 
     private static boolean isUsable(Invocation invocation) {
         try {
-            ContextAuthority.load(invocation);
+            ContextCaLoader.load(invocation);
             return true;
         } catch (CtlException lost) {
             return false;
         }
     }
 
-    private static Plan plan(String context, Succession succession, List<X509Certificate> former) {
+    private static Plan plan(String context, CaRotation succession, List<X509Certificate> former) {
         List<String> names = former.stream().map(CertificateNames::issuer).toList();
         return new Plan(
                 "Create a CA for " + context + " to replace " + String.join(", ", names),
@@ -136,15 +137,15 @@ final class TlsInitCommand extends CtlCommand {
                         "every client needs the new ca.pem before the nodes can switch to the new CA"));
     }
 
-    private static Report report(String context, Authority authority, boolean created) {
+    private static CommandReport report(String context, CertificateAuthority authority, boolean created) {
         X509Certificate own = authority.own().certificate();
-        Made made = new Made(
+        InitResult made = new InitResult(
                 authority.certificateFile(),
-                authority.directory().resolve(Authority.KEY),
+                authority.directory().resolve(CertificateAuthority.KEY),
                 PemFiles.fingerprint(own),
                 TlsCommand.endMillis(own),
                 created);
-        return Report.of("Authority", made)
+        return CommandReport.of("Authority", made)
                 .line(
                         context,
                         created ? " now has a CA" : " already has a CA",

@@ -1,20 +1,20 @@
 package io.raftkv.ctl.feature.tls;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
 import io.raftkv.ctl.cli.Invocation;
 import io.raftkv.ctl.cli.NodeArgument;
-import io.raftkv.ctl.cli.Operations;
-import io.raftkv.ctl.service.credentials.Authority;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
 import io.raftkv.ctl.service.credentials.TlsDirectory;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
@@ -64,7 +64,7 @@ final class TlsRenewCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private record Due(TlsDirectory there, List<String> hosts, Uptake uptake) {
+    private record PendingRenewal(TlsDirectory there, List<String> hosts, CertificateReloadCheck uptake) {
         String id() {
             return there.node().id();
         }
@@ -88,28 +88,28 @@ final class TlsRenewCommand extends CtlCommand {
                     newCa
                             ? "--new-ca applies to all nodes, so you cannot select nodes"
                             : "--clients-ready requires --new-ca",
-                    newCa ? Authority.ROTATE_COMMAND : AuthorityChange.GO_ON);
+                    newCa ? CertificateAuthority.ROTATE_COMMAND : CaRotationOperation.GO_ON);
         }
         return newCa ? changeAuthority(invocation) : renew(invocation);
     }
 
     private ExitCode changeAuthority(Invocation invocation) throws IOException {
-        CaRotationParameters wanted = new AuthorityPlanner(invocation).plan(clientsReady);
-        AuthorityChange kind = new AuthorityChange(invocation);
+        CaRotationParameters wanted = new CaRotationPlanner(invocation).plan(clientsReady);
+        CaRotationOperation kind = new CaRotationOperation(invocation);
         Procedure procedure = kind.procedure(wanted);
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = Plan.of(procedure);
         if (wanted.reach() == CaRotationStage.END
                 ? confirmation.permitsRolling(plan, wanted.rolling())
                 : confirmation.permits(plan)) {
-            new Operations(invocation).carryOutAndPrint(kind, procedure);
+            new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
         }
         return ExitCode.OK;
     }
 
     private ExitCode renew(Invocation invocation) throws IOException {
-        Authority authority = ContextAuthority.load(invocation);
-        List<Due> due = new ArrayList<>();
+        CertificateAuthority authority = ContextCaLoader.load(invocation);
+        List<PendingRenewal> due = new ArrayList<>();
         List<Outcome> outcomes = new ArrayList<>();
         List<NodeEntry> nodes = ids.isEmpty()
                 ? NodeArgument.all(invocation.context())
@@ -131,21 +131,24 @@ final class TlsRenewCommand extends CtlCommand {
         if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, due, outcomes))) {
             return ExitCode.OK;
         }
-        outcomes.addAll(AtOnce.each(due, node -> renew(authority, node)));
+        outcomes.addAll(Parallel.each(due, node -> renew(authority, node)));
         outcomes.sort(Comparator.comparing(Outcome::node));
         return conclude(invocation, outcomes);
     }
 
-    private static Due examine(Invocation invocation, Authority authority, NodeEntry node) {
+    private static PendingRenewal examine(Invocation invocation, CertificateAuthority authority, NodeEntry node) {
         TlsDirectory there = new TlsDirectory(invocation.hosts(), node);
         Optional<X509Certificate> replaced = there.replaced(authority);
         if (replaced.isEmpty()) {
             throw there.lacksCertificate();
         }
-        return new Due(there, there.names(there.configuration(), replaced).all(), new Uptake(invocation, there));
+        return new PendingRenewal(
+                there,
+                there.names(there.configuration(), replaced).all(),
+                new CertificateReloadCheck(invocation, there));
     }
 
-    private static Plan plan(Invocation invocation, List<Due> due, List<Outcome> leftOut) {
+    private static Plan plan(Invocation invocation, List<PendingRenewal> due, List<Outcome> leftOut) {
         return new Plan(
                 "Renew the certificates of " + invocation.context().name(),
                 due.stream()
@@ -155,7 +158,7 @@ final class TlsRenewCommand extends CtlCommand {
                 leftOut.stream().map(Outcome::problem).toList());
     }
 
-    private static Outcome renew(Authority authority, Due node) {
+    private static Outcome renew(CertificateAuthority authority, PendingRenewal node) {
         IssuedCertificate issued = authority.forNode(node.id(), node.hosts());
         try {
             node.there().put(authority, issued);
@@ -179,7 +182,7 @@ final class TlsRenewCommand extends CtlCommand {
                     each.notAfterMs() == null ? "none" : "until " + TlsCommand.day(each.notAfterMs()),
                     each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
         }
-        invocation.print(Report.of("Renewal", new Renewal(outcomes))
+        invocation.print(CommandReport.of("Renewal", new Renewal(outcomes))
                 .table(table)
                 .names(outcomes.stream()
                         .filter(Outcome::inUse)

@@ -7,11 +7,11 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.CertificateExpiry;
 import io.raftkv.ctl.base.client.CertificateExpiryThreshold;
-import io.raftkv.ctl.base.cluster.AtOnce;
+import io.raftkv.ctl.base.cluster.Parallel;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.base.output.TextStyle;
 import io.raftkv.ctl.cli.CtlCommand;
@@ -50,7 +50,7 @@ final class TlsShowCommand extends CtlCommand {
      */
     private record NodeCertificates(String node, String source, List<CertificateInUse> certificates, String problem) {}
 
-    private record Shown(List<NodeCertificates> nodes) {}
+    private record CertificateList(List<NodeCertificates> nodes) {}
 
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -67,11 +67,12 @@ final class TlsShowCommand extends CtlCommand {
                 throw e;
             }
         }
-        List<NodeCertificates> nodes = AtOnce.each(urls.keySet(), id -> of(invocation, id, agents.at(urls.get(id))));
+        List<NodeCertificates> nodes = Parallel.each(urls.keySet(), id -> of(invocation, id, agents.at(urls.get(id))));
         Table table = Table.withHeadings("NODE", "PORT", "SIGNED BY", "EXPIRES", "NAMES");
         nodes.forEach(node -> addRows(table, node));
-        invocation.print(
-                Report.of("CertificateList", new Shown(nodes)).table(table).names(List.copyOf(urls.keySet())));
+        invocation.print(CommandReport.of("CertificateList", new CertificateList(nodes))
+                .table(table)
+                .names(List.copyOf(urls.keySet())));
         nodes.forEach(node -> warn(invocation, node));
         return nodes.stream().allMatch(node -> node.source() != null) ? ExitCode.OK : ExitCode.PARTIAL;
     }
@@ -81,7 +82,7 @@ final class TlsShowCommand extends CtlCommand {
         try {
             return new NodeCertificates(id, "agent", agent.access().certificates(), null);
         } catch (CtlException e) {
-            problem = Uptake.isOfOlderVersion(e) ? "its version is too old" : e.getMessage();
+            problem = CertificateReloadCheck.isOfOlderVersion(e) ? "its version is too old" : e.getMessage();
         }
         Optional<NodeEntry> entry = invocation.context().node(id);
         try {

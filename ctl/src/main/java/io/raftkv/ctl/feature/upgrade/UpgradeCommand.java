@@ -9,22 +9,22 @@ import io.raftkv.ctl.base.journal.Plan;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.StoredOperation;
 import io.raftkv.ctl.base.output.Column;
+import io.raftkv.ctl.base.output.CommandReport;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.Report;
 import io.raftkv.ctl.base.output.Table;
 import io.raftkv.ctl.cli.ChangeOptions;
 import io.raftkv.ctl.cli.Confirmation;
 import io.raftkv.ctl.cli.CtlCommand;
-import io.raftkv.ctl.cli.FreshBackup;
 import io.raftkv.ctl.cli.GroupCommand;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.cli.Operations;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.RecentBackupOptions;
 import io.raftkv.ctl.cli.RequiredBackup;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradePlanCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRollbackCommand;
 import io.raftkv.ctl.feature.upgrade.UpgradeCommand.UpgradeRunCommand;
-import io.raftkv.ctl.service.credentials.DueCertificates;
-import io.raftkv.ctl.service.rolling.RollingChange;
+import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {UpgradePlanCommand.class, UpgradeRunCommand.class, UpgradeRollbackCommand.class})
 public final class UpgradeCommand extends GroupCommand {
     /** Which agents get what. */
-    static final class Subject {
+    static final class UpgradeOptions {
         @Option(
                 names = "--package",
                 required = true,
@@ -70,7 +70,7 @@ public final class UpgradeCommand extends GroupCommand {
             footer = {"raftkvctl upgrade plan --package raftkv-agent.deb"})
     static final class UpgradePlanCommand extends CtlCommand {
         @Mixin
-        private Subject subject;
+        private UpgradeOptions subject;
 
         private record NodePlan(List<BinaryReplacement> nodes, Plan plan) {}
 
@@ -78,8 +78,8 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
-            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
+            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPackage(rolling.ids(), agent);
             Table table =
                     Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
             findings.exchanges()
@@ -89,8 +89,8 @@ public final class UpgradeCommand extends GroupCommand {
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, already installed"));
             Plan steps = dueCertificates(invocation)
-                    .addedTo(Plan.of(new UpgradeKind(invocation).procedure(rolling, findings)));
-            Report report = Report.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
+                    .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, findings)));
+            CommandReport report = CommandReport.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
                     .table(table)
                     .line(steps.title());
             invocation.print(steps.addTo(report).names(rolling.ids()));
@@ -118,10 +118,10 @@ public final class UpgradeCommand extends GroupCommand {
             })
     static final class UpgradeRunCommand extends CtlCommand {
         @Mixin
-        private Subject subject;
+        private UpgradeOptions subject;
 
         @Mixin
-        private FreshBackup backup;
+        private RecentBackupOptions backup;
 
         @Mixin
         private ChangeOptions change;
@@ -130,9 +130,9 @@ public final class UpgradeCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling = planRestarts(invocation, status, subject.nodes);
+            RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
             Optional<RequiredBackup> need = backup.need(invocation, status);
-            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPackage(rolling.ids(), agent);
+            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPackage(rolling.ids(), agent);
             if (findings.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
                 invocation.say("this build is already installed on every node; the nodes are restarted anyway");
             }
@@ -161,22 +161,23 @@ public final class UpgradeCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            Operations operations = new Operations(invocation);
+            OperationRunner operations = new OperationRunner(invocation);
             Optional<String> unfinished = unfinished(invocation, operations);
             if (unfinished.isPresent()) {
                 return abort(invocation, operations, unfinished.get());
             }
             ClusterStatus status = invocation.survey().take();
-            RollingChange rolling = planRestarts(invocation, status, nodes);
-            UpgradePreflightResult findings = new ProgramSurvey(invocation, status).ofPrevious(rolling.ids());
+            RollingUpdate rolling = planRestarts(invocation, status, nodes);
+            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPrevious(rolling.ids());
             return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
         }
 
-        private static Optional<String> unfinished(Invocation invocation, Operations operations) throws IOException {
+        private static Optional<String> unfinished(Invocation invocation, OperationRunner operations)
+                throws IOException {
             return operations.store().list().stream()
                     .filter(StoredOperation::isUnfinished)
                     .filter(each -> each.operation()
-                            .filter(operation -> operation.begun().kind().equals(UpgradeKind.NAME)
+                            .filter(operation -> operation.begun().kind().equals(UpgradeOperation.NAME)
                                     && operation
                                             .begun()
                                             .context()
@@ -186,14 +187,14 @@ public final class UpgradeCommand extends GroupCommand {
                     .findFirst();
         }
 
-        private ExitCode abort(Invocation invocation, Operations operations, String id) throws IOException {
+        private ExitCode abort(Invocation invocation, OperationRunner operations, String id) throws IOException {
             if (!nodes.isEmpty()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the upgrade " + id + " is not finished, and can only be rolled back as a whole",
                         "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
             }
-            UpgradeKind kind = new UpgradeKind(invocation);
+            UpgradeOperation kind = new UpgradeOperation(invocation);
             try (LockedOperation open = operations.store().open(id, invocation::warn)) {
                 kind.requireWayBack(open.operation());
                 Plan plan = new Plan(
@@ -213,12 +214,12 @@ public final class UpgradeCommand extends GroupCommand {
     private static ExitCode carryOut(
             Invocation invocation,
             ChangeOptions change,
-            RollingChange rolling,
+            RollingUpdate rolling,
             UpgradePreflightResult findings,
             Optional<RequiredBackup> backup,
-            Optional<DueCertificates> certificates)
+            Optional<DueCertificateRenewal> certificates)
             throws IOException {
-        UpgradeKind kind = new UpgradeKind(invocation);
+        UpgradeOperation kind = new UpgradeOperation(invocation);
         Procedure procedure = kind.procedure(rolling, findings);
         Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
         Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
@@ -228,14 +229,14 @@ public final class UpgradeCommand extends GroupCommand {
         if (backup.isPresent()) {
             backup.get().make(invocation);
         }
-        certificates.ifPresent(DueCertificates::renew);
-        new Operations(invocation).carryOutAndPrint(kind, procedure);
+        certificates.ifPresent(DueCertificateRenewal::renew);
+        new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
         return ExitCode.OK;
     }
 
-    private static RollingChange planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
-        List<String> ids = RollingChange.chosen(invocation.context().name(), invocation.output(), status, only);
-        return RollingChange.plan(
+    private static RollingUpdate planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
+        List<String> ids = RollingUpdate.chosen(invocation.context().name(), invocation.output(), status, only);
+        return RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),
                 invocation.client(),
@@ -244,8 +245,8 @@ public final class UpgradeCommand extends GroupCommand {
                 ids);
     }
 
-    private static DueCertificates dueCertificates(Invocation invocation) {
-        return DueCertificates.of(
+    private static DueCertificateRenewal dueCertificates(Invocation invocation) {
+        return DueCertificateRenewal.of(
                 invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
     }
 }

@@ -1,8 +1,8 @@
 package io.raftkv.ctl.service.audit;
 
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.service.audit.CommandAuditEntry.Phase;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /** Records one command: when it starts, and when it is over. If the trail cannot be written, it warns once. */
 public final class CommandAudit {
     private final UserAuditLog trail;
-    private final Operator operator;
+    private final OperatorIdentity operator;
     private final String program;
     private final List<String> argv;
     private final Consumer<String> warn;
@@ -22,7 +22,7 @@ public final class CommandAudit {
     private boolean warned;
 
     public CommandAudit(
-            UserAuditLog trail, Operator operator, String program, List<String> argv, Consumer<String> warn) {
+            UserAuditLog trail, OperatorIdentity operator, String program, List<String> argv, Consumer<String> warn) {
         this.trail = trail;
         this.operator = operator;
         this.program = program;
@@ -57,7 +57,7 @@ public final class CommandAudit {
             trail.append(entry);
         } catch (IOException | RuntimeException e) {
             if (!warned) {
-                warn.accept("this command could not be recorded in the audit log: " + ProblemWords.of(e));
+                warn.accept("this command could not be recorded in the audit log: " + ErrorMessages.of(e));
                 warned = true;
             }
         }

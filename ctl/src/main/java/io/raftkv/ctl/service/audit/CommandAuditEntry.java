@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.audit;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.service.audit.CommandAuditEntry.Phase;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +28,7 @@ public record CommandAuditEntry(
         String time,
         Phase phase,
         String id,
-        Operator operator,
+        OperatorIdentity operator,
         long pid,
         String program,
         String context,

@@ -35,21 +35,21 @@ public final class ThrowawayAgent implements AutoCloseable {
     private static final Duration TOKEN_VALID = Duration.ofDays(1);
     private static final long POLL_MILLIS = 50;
 
-    private final TemporaryPlace place;
+    private final TemporaryRestoreDirectory place;
     private final Process process;
     private final Path log;
     private final AgentClient client;
 
-    private ThrowawayAgent(TemporaryPlace place, Process process, Path log, AgentClient client) {
+    private ThrowawayAgent(TemporaryRestoreDirectory place, Process process, Path log, AgentClient client) {
         this.place = place;
         this.process = process;
         this.log = log;
         this.client = client;
     }
 
-    public static ThrowawayAgent start(Path program, TemporaryPlace place) throws IOException {
+    public static ThrowawayAgent start(Path program, TemporaryRestoreDirectory place) throws IOException {
         String address = "127.0.0.1:" + FreePorts.choose(1).get(0);
-        DrillAccess access = DrillAccess.random();
+        DrillCredentials access = DrillCredentials.random();
         Path config = place.path().resolve("config.yaml");
         Files.write(config, configuration(place, address, access)); // in a directory that only this user may enter
         Path log = place.path().resolve("agent.log");
@@ -69,7 +69,7 @@ public final class ThrowawayAgent implements AutoCloseable {
         return new ThrowawayAgent(place, process, log, AgentClient.of(itself, Optional.of(token), ANSWER_MAX));
     }
 
-    private static List<String> configuration(TemporaryPlace place, String address, DrillAccess access)
+    private static List<String> configuration(TemporaryRestoreDirectory place, String address, DrillCredentials access)
             throws JsonProcessingException {
         return List.of(
                 "# Temporary configuration for a backup drill.",
@@ -165,21 +165,21 @@ public final class ThrowawayAgent implements AutoCloseable {
      * The right to read one throwaway agent: a secret that nobody else learns, and tokens made with it (RFC 7519,
      * HS256). The agent holds a whole copy of somebody's data, and every user of the machine reaches its port.
      */
-    static final class DrillAccess {
+    static final class DrillCredentials {
         private static final int SECRET_BYTES = 48;
         private static final String ALGORITHM = "HmacSHA256";
         private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
         private final String secret;
 
-        private DrillAccess(String secret) {
+        private DrillCredentials(String secret) {
             this.secret = secret;
         }
 
-        static DrillAccess random() {
+        static DrillCredentials random() {
             byte[] bytes = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(bytes);
-            return new DrillAccess(BASE64.encodeToString(bytes));
+            return new DrillCredentials(BASE64.encodeToString(bytes));
         }
 
         /** {@code auth.jwt_secret} of the agent. */

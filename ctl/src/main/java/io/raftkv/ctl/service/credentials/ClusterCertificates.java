@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /** The certificates of the nodes of one context, for commands that do more than that. No agent has to run. */
 public final class ClusterCertificates {
     /** In the certificate of every node and of no client: the value for {@code raft.tls.peer_name}. */
-    public static final String PEER_NAME = Authority.MEMBER;
+    public static final String PEER_NAME = CertificateAuthority.MEMBER;
 
     private final Supplier<ContextStore> store;
     private final Hosts hosts;
@@ -33,7 +33,7 @@ public final class ClusterCertificates {
 
     /** What clients trust, on this machine, whether it exists or not. */
     public Path caFile() {
-        return directory().resolve(Authority.CERTIFICATE);
+        return directory().resolve(CertificateAuthority.CERTIFICATE);
     }
 
     /** The file with certificate and key on the host of a node. */
@@ -59,7 +59,7 @@ public final class ClusterCertificates {
         if (hasAuthority()) {
             authority();
         } else {
-            Authority.create(directory(), context);
+            CertificateAuthority.create(directory(), context);
         }
     }
 
@@ -68,7 +68,7 @@ public final class ClusterCertificates {
         if (!hasAuthority()) {
             return false;
         }
-        Authority authority = authority();
+        CertificateAuthority authority = authority();
         TlsDirectory there = on(node);
         return there.own()
                         .filter(own -> authority.hasSigned(own) && !authority.wouldProlong(own, Instant.now()))
@@ -97,19 +97,19 @@ public final class ClusterCertificates {
      * @throws CtlException if it has a certificate of another CA
      */
     public void give(NodeEntry node, List<String> moreNames) {
-        Authority authority = authority();
+        CertificateAuthority authority = authority();
         TlsDirectory there = on(node);
-        NodeNames names = there.names(there.configuration(), there.replaced(authority));
+        SubjectAltNames names = there.names(there.configuration(), there.replaced(authority));
         moreNames.forEach(names::add);
         there.put(authority, authority.forNode(node.id(), names.all()));
     }
 
     private Path directory() {
-        return Authority.directory(store.get(), context);
+        return CertificateAuthority.directory(store.get(), context);
     }
 
-    public Authority authority() {
-        return Authority.of(store.get(), context, output);
+    public CertificateAuthority authority() {
+        return CertificateAuthority.of(store.get(), context, output);
     }
 
     TlsDirectory on(NodeEntry node) {

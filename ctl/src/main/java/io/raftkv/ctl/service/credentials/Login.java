@@ -11,10 +11,10 @@ import io.raftkv.api.access.WhoAmIResponse;
 import io.raftkv.ctl.base.client.AgentClient;
 import io.raftkv.ctl.base.client.AgentException;
 import io.raftkv.ctl.base.context.NodeEntry;
-import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.context.StagedSecretFile;
+import io.raftkv.ctl.base.host.AgentInstallation;
 import io.raftkv.ctl.base.host.Hosts;
-import io.raftkv.ctl.base.host.Software;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.Output;
 import java.io.IOException;
@@ -80,7 +80,7 @@ public final class Login {
      * learns of it first.
      */
     public WhoAmIResponse throughHostOf(NodeEntry node) throws IOException {
-        new ContextTls(selected, hosts, output, timeout).follow(node);
+        new ContextTlsUpdater(selected, hosts, output, timeout).follow(node);
         return store(signedOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
@@ -94,7 +94,7 @@ public final class Login {
             Files.createDirectories(file.getParent());
             Optional<WhoAmIResponse> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
             if (personal.isEmpty()) {
-                try (SecretFile secret = SecretFile.prepare(file, token)) {
+                try (StagedSecretFile secret = StagedSecretFile.prepare(file, token)) {
                     secret.putInPlace();
                 }
             }
@@ -109,8 +109,8 @@ public final class Login {
     }
 
     private String signedOnHost(NodeEntry node) {
-        Software agent = hosts.service(node).software();
-        Operator self = Operator.of(environment);
+        AgentInstallation agent = hosts.service(node).software();
+        OperatorIdentity self = OperatorIdentity.of(environment);
         String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
                 .replaceFirst("^[^A-Za-z0-9]+", "");
@@ -130,8 +130,8 @@ public final class Login {
                 .filter(token -> token.grants().containsAll(ADMIN))
                 .toList();
         boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
-        try (SecretFile next = SecretFile.prepare(file, secret)) {
-            Spread.of(
+        try (StagedSecretFile next = StagedSecretFile.prepare(file, secret)) {
+            TokenPropagation.of(
                     selected.current(),
                     agents,
                     () -> known

@@ -5,16 +5,16 @@ import io.raftkv.config.ConfigFile;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostService;
 import io.raftkv.ctl.base.host.Hosts;
 import io.raftkv.ctl.base.host.RemoteFile;
 import io.raftkv.ctl.base.host.RemoteFilePermissions;
-import io.raftkv.ctl.base.host.Service;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.tls.CertificateChain;
 import io.raftkv.tls.CertificateNames;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class TlsDirectory {
         this.node = node;
         this.host = hosts.host(node);
         this.home = hosts.service(node).settingsDirectory();
-        this.playground = !home.equals(Service.PACKAGED_SETTINGS);
+        this.playground = !home.equals(HostService.PACKAGED_SETTINGS);
     }
 
     public NodeEntry node() {
@@ -56,7 +56,7 @@ public final class TlsDirectory {
     }
 
     public RemoteFile caFile() {
-        return file("tls/" + Authority.CERTIFICATE);
+        return file("tls/" + CertificateAuthority.CERTIFICATE);
     }
 
     /** @param path absolute, or from the directory of the configuration */
@@ -76,7 +76,7 @@ public final class TlsDirectory {
         try {
             return saved.isEmpty() ? List.of() : PemFiles.certificates(Path.of(file.path()), saved.get());
         } catch (IOException e) {
-            throw new CtlException(ExitCode.REFUSED, node.id() + ": " + ProblemWords.of(e), setAside(file), e);
+            throw new CtlException(ExitCode.REFUSED, node.id() + ": " + ErrorMessages.of(e), setAside(file), e);
         }
     }
 
@@ -100,15 +100,15 @@ public final class TlsDirectory {
      *
      * @throws CtlException if another CA has signed it: the other members may trust only that one
      */
-    public Optional<X509Certificate> replaced(Authority authority) {
+    public Optional<X509Certificate> replaced(CertificateAuthority authority) {
         Optional<X509Certificate> own = own();
         if (own.isPresent() && !authority.hasSigned(own.get())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
                             + ", which is not the CA in " + authority.directory(),
-                    signers().stream().anyMatch(new Succession(authority.directory()).known()::contains)
-                            ? "continue the CA rotation: " + Authority.ROTATE_COMMAND
+                    signers().stream().anyMatch(new CaRotation(authority.directory()).known()::contains)
+                            ? "continue the CA rotation: " + CertificateAuthority.ROTATE_COMMAND
                             : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
                                     + " init --replace");
         }
@@ -121,8 +121,8 @@ public final class TlsDirectory {
     }
 
     /** By which the node is known, and all that it had so far. */
-    public NodeNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
-        NodeNames names = new NodeNames(node.id()).add(node);
+    public SubjectAltNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
+        SubjectAltNames names = new SubjectAltNames(node.id()).add(node);
         ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
         // A node that advertises no address goes by this name.
         names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
@@ -137,7 +137,7 @@ public final class TlsDirectory {
     }
 
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
-    public void put(Authority authority, IssuedCertificate issued) {
+    public void put(CertificateAuthority authority, IssuedCertificate issued) {
         RemoteFilePermissions rights = rights();
         trust(List.of(authority.own().certificate()));
         write(nodeFile(), authority.pem(issued), rights);
@@ -159,12 +159,12 @@ public final class TlsDirectory {
     }
 
     private void trustOnly(Stream<X509Certificate> authorities) {
-        write(caFile(), Authority.text(authorities.toList()), readable(rights()));
+        write(caFile(), CertificateAuthority.text(authorities.toList()), readable(rights()));
     }
 
     /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
     String trusted() {
-        return Authority.text(certificates(caFile()));
+        return CertificateAuthority.text(certificates(caFile()));
     }
 
     /** Those of {@code ca.pem} by which the node's own certificate is trusted. */

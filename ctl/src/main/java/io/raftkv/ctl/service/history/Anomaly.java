@@ -8,4 +8,4 @@ import java.time.Instant;
  * @param level of the last minutes
  * @param before the level of the half hour before
  */
-public record Anomaly(Vital vital, Instant since, long level, long before) {}
+public record Anomaly(Indicator vital, Instant since, long level, long before) {}

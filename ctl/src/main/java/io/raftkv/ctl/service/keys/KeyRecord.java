@@ -3,8 +3,8 @@ package io.raftkv.ctl.service.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
-import io.raftkv.command.Lifetime;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.util.Check;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -17,12 +17,13 @@ import java.util.regex.Pattern;
  * with values and of each exported line. {@code key_encoding} appears only when a key is not UTF-8. The time that a
  * key has left is {@code expires_in_ms} in a list and {@code ttl_ms} in an export; a key of a session has {@code session}.
  */
-public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
+public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
     public static final String TTL = "ttl_ms";
     public static final String SESSION = "session";
     private static final String EXPIRES_IN = "expires_in_ms";
     /** A follower's service clock lags, so it may show some seconds more than any ttl can have. */
-    private static final long LEFT_MILLIS_MAX = Lifetime.Ttl.MAX.plusMinutes(1).toMillis();
+    private static final long LEFT_MILLIS_MAX =
+            ExpiryPolicy.Ttl.MAX.plusMinutes(1).toMillis();
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     /** Accepts 3600000.0 and 3.6E6, but not 60.000, whose dot may be a thousands separator. */
@@ -50,8 +51,8 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
                 life(node));
     }
 
-    private static KeyLife life(JsonNode node) {
-        List<KeyLife> lives = new ArrayList<>();
+    private static KeyTtl life(JsonNode node) {
+        List<KeyTtl> lives = new ArrayList<>();
         for (String field : List.of(TTL, EXPIRES_IN)) {
             if (node.hasNonNull(field)) {
                 JsonNode left = node.get(field);
@@ -61,13 +62,13 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
         // Consul's sessions have the same field, but no numbers.
         String session = node.path(SESSION).asText("");
         if (NUMBER.matcher(session).matches()) {
-            lives.add(new KeyLife.OfSession(session));
+            lives.add(new KeyTtl.OfSession(session));
         }
         Check.argument(lives.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
-        return lives.isEmpty() ? KeyLife.PERMANENT : lives.get(0);
+        return lives.isEmpty() ? KeyTtl.PERMANENT : lives.get(0);
     }
 
-    private static KeyLife timed(String field, String millis) {
+    private static KeyTtl timed(String field, String millis) {
         double number = DECIMAL.matcher(millis).matches() ? Double.parseDouble(millis) : -1;
         Check.argument(
                 number >= 0 && number == Math.rint(number) && (long) number <= LEFT_MILLIS_MAX,
@@ -75,7 +76,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
                         + " key that does not expire",
                 field,
                 millis);
-        return new KeyLife.Timed((long) number);
+        return new KeyTtl.Timed((long) number);
     }
 
     /**
@@ -84,7 +85,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
      * @throws IllegalArgumentException if a text is not in its encoding
      */
     public static KeyRecord of(String key, String keyEncoding, String value, String encoding, String ttlMillis) {
-        KeyLife life = ttlMillis.isBlank() ? KeyLife.PERMANENT : timed(TTL, ttlMillis.strip());
+        KeyTtl life = ttlMillis.isBlank() ? KeyTtl.PERMANENT : timed(TTL, ttlMillis.strip());
         return new KeyRecord(decode(key, keyEncoding), decode(value, encoding), 0, life);
     }
 
@@ -96,7 +97,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
     }
 
     public boolean isOfSession() {
-        return life instanceof KeyLife.OfSession;
+        return life instanceof KeyTtl.OfSession;
     }
 
     private static byte[] decode(String text, String encoding) {
@@ -125,9 +126,9 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyLife life) {
                         () -> node.put("value", Base64.getEncoder().encodeToString(value))
                                 .put("encoding", "base64"));
         node.put("revision", revision);
-        if (life instanceof KeyLife.Timed timed) {
+        if (life instanceof KeyTtl.Timed timed) {
             node.put(TTL, timed.leftMillis());
-        } else if (life instanceof KeyLife.OfSession session) {
+        } else if (life instanceof KeyTtl.OfSession session) {
             node.put(SESSION, session.id());
         }
         return node;

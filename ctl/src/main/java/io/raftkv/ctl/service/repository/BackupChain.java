@@ -11,17 +11,17 @@ import java.util.Optional;
  *
  * @param archives oldest first: one that stands alone, then each the continuation of the one before it
  */
-public record BackupChain(List<CatalogueEntry> archives) {
+public record BackupChain(List<CatalogEntry> archives) {
     public BackupChain {
         archives = List.copyOf(archives);
         Check.argument(!archives.isEmpty(), "a backup chain must not be empty");
     }
 
-    public CatalogueEntry first() {
+    public CatalogEntry first() {
         return archives.get(0);
     }
 
-    public CatalogueEntry end() {
+    public CatalogEntry end() {
         return archives.get(archives.size() - 1);
     }
 
@@ -59,7 +59,7 @@ public record BackupChain(List<CatalogueEntry> archives) {
         boolean atEnd = target instanceof RestoreTarget.AtIndex at
                 ? at.wanted() == last
                 : target instanceof RestoreTarget.Latest;
-        return atEnd && end().knownAt() == last && archives.stream().noneMatch(CatalogueEntry::isPlainTar);
+        return atEnd && end().knownAt() == last && archives.stream().noneMatch(CatalogEntry::isPlainTar);
     }
 
     /** Whether entries of the same time as the target may have come after the end. */
@@ -68,7 +68,7 @@ public record BackupChain(List<CatalogueEntry> archives) {
     }
 
     /** The first of its archives that was never read back successfully; a restore may still find it intact. */
-    Optional<CatalogueEntry> unverified() {
+    Optional<CatalogEntry> unverified() {
         return archives.stream().filter(entry -> !entry.isVerified()).findFirst();
     }
 
@@ -83,6 +83,6 @@ public record BackupChain(List<CatalogueEntry> archives) {
 
     /** Of all its archives together. */
     public long sizeBytes() {
-        return archives.stream().mapToLong(CatalogueEntry::sizeBytes).sum();
+        return archives.stream().mapToLong(CatalogEntry::sizeBytes).sum();
     }
 }

@@ -29,17 +29,17 @@ public final class BackupChains {
     private static final Comparator<BackupChain> SOUND_FIRST =
             Comparator.comparing(chain -> chain.end().failedToRestore());
 
-    private final Map<String, CatalogueEntry> byId = new HashMap<>();
+    private final Map<String, CatalogEntry> byId = new HashMap<>();
     private final Map<String, BackupChain> whole = new HashMap<>();
     private final Map<String, String> broken = new HashMap<>();
 
-    private BackupChains(Collection<CatalogueEntry> entries) {
+    private BackupChains(Collection<CatalogEntry> entries) {
         entries.forEach(entry -> byId.put(entry.id(), entry));
         entries.forEach(entry -> resolve(entry.id()));
     }
 
     /** @param entries in any order; without those whose archive is not there */
-    public static BackupChains of(Collection<CatalogueEntry> entries) {
+    public static BackupChains of(Collection<CatalogEntry> entries) {
         return new BackupChains(entries);
     }
 
@@ -52,10 +52,10 @@ public final class BackupChains {
 
     /** From the end of a backup back to the one that stands alone; an archive that is known to be damaged ends it. */
     private void resolve(String id) {
-        List<CatalogueEntry> open = new ArrayList<>();
+        List<CatalogEntry> open = new ArrayList<>();
         String at = id;
         while (!whole.containsKey(at) && !broken.containsKey(at)) {
-            CatalogueEntry entry = byId.get(at);
+            CatalogEntry entry = byId.get(at);
             open.add(entry);
             Optional<String> flaw = flaw(entry, open);
             if (flaw.isPresent()) {
@@ -67,14 +67,14 @@ public final class BackupChains {
             }
         }
         for (int i = open.size() - 1; i >= 0; i--) {
-            CatalogueEntry entry = open.get(i);
+            CatalogEntry entry = open.get(i);
             if (entry.continues().isPresent() && !broken.containsKey(entry.id())) {
                 follow(entry);
             }
         }
     }
 
-    private Optional<String> flaw(CatalogueEntry entry, List<CatalogueEntry> open) {
+    private Optional<String> flaw(CatalogEntry entry, List<CatalogEntry> open) {
         if (entry.verification() != null && entry.verification().isDamage()) {
             return Optional.of(
                     entry.id() + " is corrupt: " + entry.verification().problem());
@@ -82,7 +82,7 @@ public final class BackupChains {
         if (entry.continues().isEmpty()) {
             return Optional.empty();
         }
-        CatalogueEntry parent = byId.get(entry.parent());
+        CatalogEntry parent = byId.get(entry.parent());
         if (parent == null) {
             return Optional.of(entry.parent() + ", the parent of " + entry.id() + ", is missing");
         }
@@ -95,13 +95,13 @@ public final class BackupChains {
                 : Optional.of(entry.id() + " is not contiguous with its parent " + parent.id());
     }
 
-    private void follow(CatalogueEntry entry) {
+    private void follow(CatalogEntry entry) {
         BackupChain before = whole.get(entry.parent());
         if (before == null) {
             broken.put(entry.id(), broken.get(entry.parent()));
             return;
         }
-        List<CatalogueEntry> archives = new ArrayList<>(before.archives());
+        List<CatalogEntry> archives = new ArrayList<>(before.archives());
         archives.add(entry);
         whole.put(entry.id(), new BackupChain(archives));
     }
@@ -118,7 +118,7 @@ public final class BackupChains {
 
     /** The backup that can be restored and reaches furthest, in the newest history. */
     public Optional<BackupChain> newest() {
-        return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogueEntry.PROGRESS));
+        return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogEntry.PROGRESS));
     }
 
     /**
@@ -129,7 +129,7 @@ public final class BackupChains {
      */
     public Optional<BackupChain> newestSound() {
         return newestHistory().stream()
-                .min(SOUND_FIRST.thenComparing(Comparator.comparing(BackupChain::end, CatalogueEntry.PROGRESS)
+                .min(SOUND_FIRST.thenComparing(Comparator.comparing(BackupChain::end, CatalogEntry.PROGRESS)
                         .reversed()));
     }
 
@@ -180,14 +180,14 @@ public final class BackupChains {
         chains.forEach(chain -> histories
                 .computeIfAbsent(History.of(chain), unused -> new ArrayList<>())
                 .add(chain));
-        Map<History, CatalogueEntry> made = new HashMap<>();
+        Map<History, CatalogEntry> made = new HashMap<>();
         histories.forEach((history, own) -> made.put(
                 history,
-                own.stream().map(BackupChain::end).max(CatalogueEntry.AGE).orElseThrow()));
+                own.stream().map(BackupChain::end).max(CatalogEntry.AGE).orElseThrow()));
         return histories.entrySet().stream()
                 .sorted(Comparator.comparing(
                                 (Map.Entry<History, List<BackupChain>> each) -> ended(each.getKey(), made),
-                                CatalogueEntry.AGE)
+                                CatalogEntry.AGE)
                         .thenComparing(each -> each.getKey().epoch())
                         .reversed())
                 .map(Map.Entry::getValue)
@@ -195,12 +195,12 @@ public final class BackupChains {
     }
 
     /** A history is no newer than one that followed it in its cluster, even if a backup has a date in the future. */
-    private static CatalogueEntry ended(History history, Map<History, CatalogueEntry> made) {
+    private static CatalogEntry ended(History history, Map<History, CatalogEntry> made) {
         return made.entrySet().stream()
                 .filter(each -> each.getKey().clusterId().equals(history.clusterId())
                         && each.getKey().epoch() >= history.epoch())
                 .map(Map.Entry::getValue)
-                .min(CatalogueEntry.AGE)
+                .min(CatalogEntry.AGE)
                 .orElseThrow();
     }
 

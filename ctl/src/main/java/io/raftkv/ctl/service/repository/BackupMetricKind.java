@@ -7,7 +7,7 @@ public enum BackupMetricKind {
     COPY,
     DRILL;
 
-    static BackupMetricKind of(CatalogueEntry entry) {
+    static BackupMetricKind of(CatalogEntry entry) {
         return entry.continues().isPresent() ? INCREMENTAL : FULL;
     }
 }

@@ -38,7 +38,7 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
         private static final DateTimeFormatter MONTH =
                 DateTimeFormatter.ofPattern("yyyy-MM", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-        String bucket(CatalogueEntry entry) {
+        String bucket(CatalogEntry entry) {
             Instant created = Instant.ofEpochMilli(entry.createdMillis());
             return switch (this) {
                 case LAST -> entry.id();

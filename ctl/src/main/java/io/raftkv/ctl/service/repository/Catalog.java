@@ -10,15 +10,14 @@ import java.util.Optional;
  * @param leaving whose deletion began and did not end
  * @param damaged that cannot be believed
  */
-public record Catalog(
-        List<CatalogueEntry> entries, List<CatalogueEntry> leaving, List<CorruptCatalogException> damaged) {
+public record Catalog(List<CatalogEntry> entries, List<CatalogEntry> leaving, List<CorruptCatalogException> damaged) {
     public Catalog {
         entries = List.copyOf(entries);
         leaving = List.copyOf(leaving);
         damaged = List.copyOf(damaged);
     }
 
-    public Optional<CatalogueEntry> latest() {
-        return CatalogueEntry.newest(entries);
+    public Optional<CatalogEntry> latest() {
+        return CatalogEntry.newest(entries);
     }
 }

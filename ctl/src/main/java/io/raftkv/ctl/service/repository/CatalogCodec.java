@@ -18,7 +18,7 @@ final class CatalogCodec {
 
     private CatalogCodec() {}
 
-    static byte[] encode(CatalogueEntry entry) {
+    static byte[] encode(CatalogEntry entry) {
         ObjectNode json = Json.mapper().createObjectNode();
         json.put("format_version", FORMAT_VERSION);
         json.setAll((ObjectNode) Json.mapper().valueToTree(entry));
@@ -31,7 +31,7 @@ final class CatalogCodec {
      * @throws CorruptCatalogException if it is not, byte for byte, what was written, or written by a newer
      *     version
      */
-    static CatalogueEntry decode(String name, byte[] bytes) throws CorruptCatalogException {
+    static CatalogEntry decode(String name, byte[] bytes) throws CorruptCatalogException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int end = text.indexOf('\n');
         if (end < 0 || !text.endsWith("\n")) {
@@ -48,7 +48,7 @@ final class CatalogCodec {
                 throw new CorruptCatalogException(
                         name, "format version " + version + ", but this version supports " + FORMAT_VERSION);
             }
-            return Json.mapper().treeToValue(json, CatalogueEntry.class);
+            return Json.mapper().treeToValue(json, CatalogEntry.class);
         } catch (CorruptCatalogException e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {

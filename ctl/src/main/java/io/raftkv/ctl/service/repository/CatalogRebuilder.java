@@ -81,7 +81,7 @@ public final class CatalogRebuilder {
             VerifiedBackup read = new BackupVerifier(disk, key).verify(file, progress);
             StoredArchive stored = StoredArchive.read(file, archive, BackupVerifier.keyIdOf(file), ignored -> {});
             lock.requireHeld();
-            repository.put(CatalogueEntry.of(id, stored, read, clock.millis()));
+            repository.put(CatalogEntry.of(id, stored, read, clock.millis()));
             repository.lockDown(id.value());
             return new CatalogRepairResult(
                     difference,

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.disk.Disk;
 import io.raftkv.disk.DiskFile;
 import io.raftkv.disk.LocalDisk;
@@ -44,11 +44,11 @@ public final class DirectoryStorage implements RepositoryStorage {
     private final Disk disk;
     private final Path directory;
 
-    private final Modes modes;
+    private final PermissionSetter modes;
     private final Consumer<String> warnings;
 
     /** What {@code chmod} does. Shares refuse it, or only pretend. */
-    interface Modes {
+    interface PermissionSetter {
         void set(Path path, Set<PosixFilePermission> mode) throws IOException;
     }
 
@@ -56,7 +56,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         this(disk, directory, Files::setPosixFilePermissions, warning -> {});
     }
 
-    DirectoryStorage(Disk disk, Path directory, Modes modes, Consumer<String> warnings) {
+    DirectoryStorage(Disk disk, Path directory, PermissionSetter modes, Consumer<String> warnings) {
         this.modes = modes;
         this.warnings = warnings;
         this.disk = disk;
@@ -225,18 +225,18 @@ public final class DirectoryStorage implements RepositoryStorage {
         }
         Path staged = stage(archive);
         boolean refused = !restrict(staged);
-        boolean open = !BackupId.isEncrypted(archive) && OpenArchive.is(staged, directory);
+        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissions.is(staged, directory);
         if (open && refused) {
-            throw new PlaceException(
+            throw new RemoteStorageException(
                     ExitCode.REFUSED,
                     directory + ": other users could read the backup, because its file system does not allow setting"
                             + " file permissions",
-                    OpenArchive.REMEDY,
+                    ArchivePermissions.REMEDY,
                     null);
         }
         disk.rename(staged, target);
         if (open) {
-            warnings.accept(OpenArchive.warning(target.toString()));
+            warnings.accept(ArchivePermissions.warning(target.toString()));
         }
         disk.syncDirectory(directory);
         disk.syncDirectory(staged.getParent());

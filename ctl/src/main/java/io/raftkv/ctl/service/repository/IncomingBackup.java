@@ -3,8 +3,8 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.VerifiedBackup;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
-import io.raftkv.util.ProblemWords;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.util.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -55,7 +55,7 @@ public final class IncomingBackup implements AutoCloseable {
      *
      * @throws CtlException {@link ExitCode#LOCKED} while somebody else copies it
      */
-    static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogueEntry entry) throws IOException {
+    static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogEntry entry) throws IOException {
         BackupId id = entry.backupId();
         requireFree(repository, entry);
         byte[] mark = lock.holder().making(id, entry.parent()).encode();
@@ -68,8 +68,8 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** An entry whose archive was lost is no obstacle: the copy brings it back. */
-    private static void requireFree(Repository repository, CatalogueEntry original) throws IOException {
-        Optional<CatalogueEntry> known = repository.catalogue().entries().stream()
+    private static void requireFree(Repository repository, CatalogEntry original) throws IOException {
+        Optional<CatalogEntry> known = repository.catalogue().entries().stream()
                 .filter(entry -> entry.id().equals(original.id()))
                 .findFirst();
         if (known.isPresent() && !known.get().sha256().equals(original.sha256())) {
@@ -134,7 +134,7 @@ public final class IncomingBackup implements AutoCloseable {
         Instant now = lock.now();
         for (IncomingBackupMarker mark : marks(repository, now)) {
             if (mark.stale()) {
-                Optional<CatalogueEntry> published = published(repository, mark.id());
+                Optional<CatalogEntry> published = published(repository, mark.id());
                 if (published.isPresent()) {
                     lock.requireHeld();
                     repository.put(published.get());
@@ -167,7 +167,7 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** The entry still missing for an archive that already has its final name; empty if none is missing. */
-    static Optional<CatalogueEntry> published(Repository repository, BackupId id) throws IOException {
+    static Optional<CatalogEntry> published(Repository repository, BackupId id) throws IOException {
         RepositoryStorage storage = repository.storage();
         if (storage.read(Repository.CATALOGUE + "/" + id + Repository.SUFFIX).isPresent()) {
             return Optional.empty();
@@ -213,8 +213,8 @@ public final class IncomingBackup implements AutoCloseable {
      *     {@link ExitCode#PARTIAL} when it is, but its entry found no room, which the next one to come here enters; or
      *     when it could not be locked
      */
-    public CatalogueEntry publish(VerifiedBackup read, StoredArchive stored, Instant now) throws IOException {
-        return publish(CatalogueEntry.of(id, stored, read, now.toEpochMilli()));
+    public CatalogEntry publish(VerifiedBackup read, StoredArchive stored, Instant now) throws IOException {
+        return publish(CatalogEntry.of(id, stored, read, now.toEpochMilli()));
     }
 
     /**
@@ -222,11 +222,11 @@ public final class IncomingBackup implements AutoCloseable {
      *
      * @param original of the other repository
      */
-    public CatalogueEntry publishCopy(CatalogueEntry original, Instant now) throws IOException {
+    public CatalogEntry publishCopy(CatalogEntry original, Instant now) throws IOException {
         return publish(original.withVerification(BackupCheckResult.good(now.toEpochMilli(), VerificationLevel.BYTES)));
     }
 
-    private CatalogueEntry publish(CatalogueEntry entry) throws IOException {
+    private CatalogEntry publish(CatalogEntry entry) throws IOException {
         repository.storage().deliver(archive());
         repository.storage().put(owedName(archive()), CatalogCodec.encode(entry));
         lock.requireHeld();
@@ -236,7 +236,7 @@ public final class IncomingBackup implements AutoCloseable {
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    id + " was written and verified, but it could not be added to the catalog: " + ProblemWords.of(e)
+                    id + " was written and verified, but it could not be added to the catalog: " + ErrorMessages.of(e)
                             + "; the backup is kept",
                     "free up disk space in " + repository.location()
                             + "; the next backup then updates the catalog, or you can update it now: raftkvctl"
@@ -247,13 +247,13 @@ public final class IncomingBackup implements AutoCloseable {
         return entry;
     }
 
-    private void lockDown(CatalogueEntry entry) throws IOException {
+    private void lockDown(CatalogEntry entry) throws IOException {
         try {
             repository.lockDown(entry.id());
-        } catch (PlaceException e) {
+        } catch (RemoteStorageException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    id + " was written and verified, but it could not be locked: " + ProblemWords.of(e)
+                    id + " was written and verified, but it could not be locked: " + ErrorMessages.of(e)
                             + "; the backup is kept",
                     e.remedy().map(remedy -> remedy + "; then lock it: ").orElse("lock it: ")
                             + "raftkvctl repo check --rebuild --repo " + repository.location(),

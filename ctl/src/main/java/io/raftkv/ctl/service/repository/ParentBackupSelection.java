@@ -10,22 +10,22 @@ import java.util.Optional;
  * @param parent empty when the next one has to stand alone
  * @param reason why it has to, in words; empty when it can continue
  */
-public record ParentBackupSelection(Optional<CatalogueEntry> parent, String reason) {
+public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason) {
 
     /**
      * @param entries whose archives are there
      * @param epoch of the cluster now
      */
     public static ParentBackupSelection of(
-            List<CatalogueEntry> entries, String clusterId, long epoch, BackupChainLimit limit, Instant now) {
-        List<CatalogueEntry> own = entries.stream()
+            List<CatalogEntry> entries, String clusterId, long epoch, BackupChainLimit limit, Instant now) {
+        List<CatalogEntry> own = entries.stream()
                 .filter(entry -> entry.clusterId().equals(clusterId))
                 .toList();
         if (own.isEmpty()) {
             return none("there is no backup of this cluster yet");
         }
-        Optional<CatalogueEntry> newest =
-                own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogueEntry.PROGRESS);
+        Optional<CatalogEntry> newest =
+                own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogEntry.PROGRESS);
         if (newest.isEmpty()) {
             return none("the cluster has started a new epoch since its last backup");
         }
@@ -34,7 +34,7 @@ public record ParentBackupSelection(Optional<CatalogueEntry> parent, String reas
         if (chain.isEmpty()) {
             return none(chains.flaw(newest.get().id()).orElse("the chain of the last backup is broken"));
         }
-        Optional<CatalogueEntry> unverified = chain.get().unverified();
+        Optional<CatalogEntry> unverified = chain.get().unverified();
         if (unverified.isPresent()) {
             return none(unverified.get().id() + " is not verified");
         }

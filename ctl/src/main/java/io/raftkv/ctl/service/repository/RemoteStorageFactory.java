@@ -13,5 +13,5 @@ public interface RemoteStorageFactory {
      * @param copies where archives are made and read
      */
     RepositoryStorage open(
-            RepositoryAddress address, Map<String, String> environment, String location, LocalCopies copies);
+            RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies);
 }

@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.repository;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,27 +178,27 @@ public final class Repository {
     }
 
     public Catalog catalogue() throws IOException {
-        List<CatalogueEntry> entries = new ArrayList<>();
-        List<CatalogueEntry> leaving = new ArrayList<>();
+        List<CatalogEntry> entries = new ArrayList<>();
+        List<CatalogEntry> leaving = new ArrayList<>();
         List<CorruptCatalogException> damaged = new ArrayList<>();
         Map<String, byte[]> files =
                 storage.readAll(CATALOGUE, name -> entryId(name).isPresent());
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             try {
-                CatalogueEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
+                CatalogEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
                 (entry.isBeingDeleted() ? leaving : entries).add(entry);
             } catch (CorruptCatalogException e) {
                 damaged.add(e);
             }
         }
-        entries.sort(CatalogueEntry.AGE);
-        leaving.sort(CatalogueEntry.AGE);
+        entries.sort(CatalogEntry.AGE);
+        leaving.sort(CatalogEntry.AGE);
         return new Catalog(entries, leaving, damaged);
     }
 
-    static CatalogueEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
+    static CatalogEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
         String name = CATALOGUE + "/" + id + SUFFIX;
-        CatalogueEntry entry = CatalogCodec.decode(name, bytes);
+        CatalogEntry entry = CatalogCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
             throw new CorruptCatalogException(name, "it is the entry for " + entry.id());
         }
@@ -218,7 +218,7 @@ public final class Repository {
      * Of the catalogue, those whose archive lies there as large as it was: others can be neither restored nor
      * continued.
      */
-    public List<CatalogueEntry> present() throws IOException {
+    public List<CatalogEntry> present() throws IOException {
         Map<String, Long> sizes = new HashMap<>();
         storage.list("").forEach(item -> sizes.put(item.name(), item.sizeBytes()));
         return catalogue().entries().stream()
@@ -227,8 +227,8 @@ public final class Repository {
     }
 
     /** Those that were read back, with all that they continue; oldest first. */
-    public List<CatalogueEntry> proven() throws IOException {
-        List<CatalogueEntry> present = present();
+    public List<CatalogEntry> proven() throws IOException {
+        List<CatalogEntry> present = present();
         BackupChains chains = BackupChains.of(present);
         return present.stream()
                 .filter(entry -> chains.chain(entry.id())
@@ -241,7 +241,7 @@ public final class Repository {
     public Map<String, String> flaws() throws IOException {
         BackupChains chains = BackupChains.of(present());
         Map<String, String> flaws = new TreeMap<>();
-        for (CatalogueEntry entry : catalogue().entries()) {
+        for (CatalogEntry entry : catalogue().entries()) {
             if (chains.chain(entry.id()).isEmpty()) {
                 flaws.put(entry.id(), chains.flaw(entry.id()).orElse("its archive is missing or was changed"));
             }
@@ -250,7 +250,7 @@ public final class Repository {
     }
 
     /** What the catalogue has of one cluster, oldest first. */
-    public List<CatalogueEntry> ofCluster(String clusterId) throws IOException {
+    public List<CatalogEntry> ofCluster(String clusterId) throws IOException {
         return catalogue().entries().stream()
                 .filter(entry -> entry.clusterId().equals(clusterId))
                 .toList();
@@ -260,7 +260,7 @@ public final class Repository {
      * @param id of a backup, the beginning of one, the name of its archive, or {@link #LATEST}
      * @throws CtlException when there is none, or more than one that begins like this
      */
-    public CatalogueEntry require(String id) throws IOException {
+    public CatalogEntry require(String id) throws IOException {
         Catalog catalogue = catalogue();
         if (id.equals(LATEST)) {
             return catalogue
@@ -268,10 +268,10 @@ public final class Repository {
                     .orElseThrow(() -> new CtlException(ExitCode.NOT_FOUND, location() + " has no backups"));
         }
         String begins = BackupId.ofArchive(id).map(BackupId::value).orElse(id);
-        List<CatalogueEntry> found = Stream.concat(catalogue.entries().stream(), catalogue.leaving().stream())
+        List<CatalogEntry> found = Stream.concat(catalogue.entries().stream(), catalogue.leaving().stream())
                 .filter(entry -> entry.id().startsWith(begins))
                 .toList();
-        Optional<CatalogueEntry> exactly =
+        Optional<CatalogEntry> exactly =
                 found.stream().filter(entry -> entry.id().equals(begins)).findFirst();
         if (exactly.isEmpty() && found.size() != 1) {
             String list = "raftkvctl backup list --repo " + location();
@@ -287,8 +287,8 @@ public final class Repository {
     }
 
     /** The newest backup of one cluster. */
-    public CatalogueEntry requireLatest(String clusterId) throws IOException {
-        return CatalogueEntry.newest(ofCluster(clusterId))
+    public CatalogEntry requireLatest(String clusterId) throws IOException {
+        return CatalogEntry.newest(ofCluster(clusterId))
                 .orElseThrow(() ->
                         new CtlException(ExitCode.NOT_FOUND, location() + " has no backup of cluster " + clusterId));
     }
@@ -299,22 +299,22 @@ public final class Repository {
     }
 
     /** For people: where the archive is. */
-    public String whereabouts(CatalogueEntry entry) {
+    public String whereabouts(CatalogEntry entry) {
         return storage.whereabouts(entry.archive());
     }
 
     /** The archive as a file on this machine, which is there until {@link #release}, or as long as this process. */
-    public Path file(CatalogueEntry entry) throws IOException {
+    public Path file(CatalogEntry entry) throws IOException {
         return storage.file(entry.archive());
     }
 
     /** Where {@link #file} has it, without bringing it here. */
-    public Path place(CatalogueEntry entry) throws IOException {
+    public Path place(CatalogEntry entry) throws IOException {
         return storage.place(entry.archive());
     }
 
     /** Its file is not read any more. */
-    public void release(CatalogueEntry entry) throws IOException {
+    public void release(CatalogEntry entry) throws IOException {
         storage.release(entry.archive());
     }
 
@@ -388,7 +388,7 @@ public final class Repository {
             return lock(operation, exclusive, takenOver);
         } catch (IOException e) {
             RepositorySpaceReserve spare = new RepositorySpaceReserve(storage);
-            boolean full = !(e instanceof PlaceException place) || place.exitCode() == ExitCode.NO_ROOM;
+            boolean full = !(e instanceof RemoteStorageException place) || place.exitCode() == ExitCode.NO_ROOM;
             if (!full || !spare.giveUp()) {
                 throw e;
             }
@@ -448,14 +448,14 @@ public final class Repository {
     }
 
     /** Until when nobody can delete the archives of these backups, by id; without those that can be deleted. */
-    public Map<String, Instant> lockedUntil(Collection<CatalogueEntry> entries) throws IOException {
+    public Map<String, Instant> lockedUntil(Collection<CatalogEntry> entries) throws IOException {
         Map<String, Instant> locked = new TreeMap<>();
         if (lockFor().isPresent()) {
             Instant now = Instant.now();
             Map<String, Instant> until = storage.retention()
                     .orElseThrow()
-                    .until(entries.stream().map(CatalogueEntry::archive).toList());
-            for (CatalogueEntry entry : entries) {
+                    .until(entries.stream().map(CatalogEntry::archive).toList());
+            for (CatalogEntry entry : entries) {
                 Optional.ofNullable(until.get(entry.archive()))
                         .filter(now::isBefore)
                         .ifPresent(end -> locked.put(entry.id(), end));
@@ -471,7 +471,7 @@ public final class Repository {
     }
 
     /** Begins the copy of a backup that another repository has. */
-    public IncomingBackup beginCopy(RepositoryLock lock, CatalogueEntry original) throws IOException {
+    public IncomingBackup beginCopy(RepositoryLock lock, CatalogEntry original) throws IOException {
         return IncomingBackup.copyOf(this, lock, original);
     }
 
@@ -481,9 +481,9 @@ public final class Repository {
     }
 
     /** Writes what was found out about an archive into its entry, as it stands now. */
-    public CatalogueEntry record(RepositoryLock lock, String id, BackupCheckResult outcome) throws IOException {
+    public CatalogEntry record(RepositoryLock lock, String id, BackupCheckResult outcome) throws IOException {
         lock.requireHeld();
-        CatalogueEntry entry = require(id);
+        CatalogEntry entry = require(id);
         boolean drill = outcome.proof() == VerificationLevel.RESTORED;
         if (drill) {
             storage.put(
@@ -492,19 +492,19 @@ public final class Repository {
                             .with(entry.clusterId(), new RecordedDrill(id, outcome))
                             .encode());
         }
-        CatalogueEntry changed = drill ? entry.withDrill(outcome) : entry.withVerification(outcome);
+        CatalogEntry changed = drill ? entry.withDrill(outcome) : entry.withVerification(outcome);
         put(changed);
         return changed;
     }
 
-    void put(CatalogueEntry entry) throws IOException {
+    void put(CatalogEntry entry) throws IOException {
         storage.put(CATALOGUE + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 
     /**
      * Deletes a backup. Its entry says so first: after a crash anybody knows that what is left of it was meant to go.
      */
-    void delete(RepositoryLock lock, CatalogueEntry entry, Instant now) throws IOException {
+    void delete(RepositoryLock lock, CatalogEntry entry, Instant now) throws IOException {
         lock.requireHeld();
         if (!entry.isBeingDeleted()) {
             put(entry.deletingSince(now.toEpochMilli()));
@@ -523,7 +523,7 @@ public final class Repository {
     /** Also of backups that are gone. */
     public LastDrills lastDrills() throws IOException {
         LastDrills drills = storage.read(LAST_DRILLS).map(LastDrills::decode).orElse(LastDrills.NONE);
-        for (CatalogueEntry entry : catalogue().entries()) {
+        for (CatalogEntry entry : catalogue().entries()) {
             if (entry.drill() != null) {
                 drills = drills.with(entry.clusterId(), new RecordedDrill(entry.id(), entry.drill()));
             }

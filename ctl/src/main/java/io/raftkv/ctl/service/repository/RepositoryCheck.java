@@ -45,7 +45,7 @@ public final class RepositoryCheck {
         catalogue.entries().forEach(entry -> known.add(entry.id()));
         catalogue.entries().forEach(entry -> judge(entry, archives.remove(entry.id()), known, found));
         unlocked(catalogue.entries(), found);
-        for (CatalogueEntry leaving : catalogue.leaving()) {
+        for (CatalogEntry leaving : catalogue.leaving()) {
             archives.remove(leaving.id());
             found.add(new RepositoryIssue(RepositoryIssueKind.DELETION_UNFINISHED, leaving.id()));
         }
@@ -67,7 +67,7 @@ public final class RepositoryCheck {
      * A backup is locked once it is in the catalogue, and anew with each one that continues it. As long as it has its mark,
      * somebody still has to do that: its maker, or the next one after a dead maker.
      */
-    private void unlocked(List<CatalogueEntry> entries, List<RepositoryIssue> found) throws IOException {
+    private void unlocked(List<CatalogEntry> entries, List<RepositoryIssue> found) throws IOException {
         Optional<Duration> lockFor = repository.lockFor();
         if (lockFor.isEmpty()) {
             return;
@@ -76,8 +76,8 @@ public final class RepositoryCheck {
         List<String> marked = IncomingBackup.marks(repository, Instant.now()).stream()
                 .map(mark -> mark.id().value())
                 .toList();
-        Map<CatalogueEntry, Instant> wanted = new LinkedHashMap<>();
-        for (CatalogueEntry entry : entries) {
+        Map<CatalogEntry, Instant> wanted = new LinkedHashMap<>();
+        for (CatalogEntry entry : entries) {
             Instant until = entry.backupId().begun().plus(lockFor.get());
             if (until.isAfter(Instant.now()) && !marked.contains(entry.id())) {
                 chains.chain(entry.id())
@@ -146,8 +146,7 @@ public final class RepositoryCheck {
         }
     }
 
-    private static void judge(
-            CatalogueEntry entry, StorageItem archive, Set<String> known, List<RepositoryIssue> found) {
+    private static void judge(CatalogEntry entry, StorageItem archive, Set<String> known, List<RepositoryIssue> found) {
         if (archive == null || !archive.name().equals(entry.archive())) {
             found.add(new RepositoryIssue(RepositoryIssueKind.ARCHIVE_MISSING, entry.id()));
         } else if (archive.sizeBytes() != entry.sizeBytes()) {

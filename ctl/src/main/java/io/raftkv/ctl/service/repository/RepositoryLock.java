@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class RepositoryLock implements AutoCloseable {
         this.holder = holder;
         this.name = name;
         this.kept.put(name, holder.encode());
-        this.heartbeat = Executors.newSingleThreadScheduledExecutor(Daemon.named("repository-lock"));
+        this.heartbeat = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("repository-lock"));
     }
 
     /**

@@ -32,7 +32,7 @@ public final class RepositoryVerifier {
      *
      * @throws BackupInvalidException if not; the catalogue then says so
      */
-    public CatalogueEntry proveBytes(CatalogueEntry entry, BackupProgress progress) throws IOException {
+    public CatalogEntry proveBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
         return recorded(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
     }
 
@@ -43,7 +43,7 @@ public final class RepositoryVerifier {
      * @throws io.raftkv.backup.BackupKeyException if the key is missing or another one; the catalogue is not
      *     touched
      */
-    public CatalogueEntry proveContents(CatalogueEntry entry, Optional<BackupKey> key, BackupProgress progress)
+    public CatalogEntry proveContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgress progress)
             throws IOException {
         return recorded(entry, VerificationLevel.CONTENTS, () -> {
             Path file = repository.file(entry);
@@ -60,11 +60,11 @@ public final class RepositoryVerifier {
         });
     }
 
-    private interface Look {
+    private interface Verification {
         void run() throws IOException;
     }
 
-    private CatalogueEntry recorded(CatalogueEntry entry, VerificationLevel proof, Look look) throws IOException {
+    private CatalogEntry recorded(CatalogEntry entry, VerificationLevel proof, Verification look) throws IOException {
         try {
             look.run();
         } catch (NoSuchFileException e) {
@@ -84,21 +84,21 @@ public final class RepositoryVerifier {
         return record(entry, BackupCheckResult.good(clock.millis(), proof));
     }
 
-    private boolean isThere(CatalogueEntry entry) throws IOException {
+    private boolean isThere(CatalogEntry entry) throws IOException {
         return repository.storage().list("").stream()
                 .anyMatch(item -> item.name().equals(entry.archive()));
     }
 
-    private Path place(CatalogueEntry entry) {
+    private Path place(CatalogEntry entry) {
         Path name = Path.of(entry.archive());
         return repository.directory().map(here -> here.resolve(name)).orElse(name);
     }
 
-    private CatalogueEntry record(CatalogueEntry entry, BackupCheckResult outcome) throws IOException {
+    private CatalogEntry record(CatalogEntry entry, BackupCheckResult outcome) throws IOException {
         return repository.record(lock, entry.id(), outcome);
     }
 
-    private void requireSameBytes(CatalogueEntry entry, BackupProgress progress) throws IOException {
+    private void requireSameBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
         Path file = repository.file(entry);
         long size = Files.size(file);
         if (size != entry.sizeBytes()) {

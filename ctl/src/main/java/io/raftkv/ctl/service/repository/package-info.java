@@ -3,7 +3,7 @@
  *
  * <p>{@link io.raftkv.ctl.service.repository.RepositoryStorage} is all that it asks of a place; {@link
  * io.raftkv.ctl.service.repository.DirectoryStorage} is a local or mounted directory. A remote place makes and reads archives
- * as {@link io.raftkv.ctl.service.repository.LocalCopies}. Invariants: what carries the name of an archive is whole and was
+ * as {@link io.raftkv.ctl.service.repository.LocalArchiveCache}. Invariants: what carries the name of an archive is whole and was
  * read back; a file that the repository did not name is never touched; the catalogue says nothing that the archives
  * could not say again; whoever deletes holds the lock alone, and looks whether that is still so before each deletion.
  * Bytes are described in {@code agent/docs/formats/repository.md}.

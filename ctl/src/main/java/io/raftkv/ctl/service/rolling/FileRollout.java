@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.journal.Operation;
 import io.raftkv.ctl.base.journal.OperationKind;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.base.journal.Step;
-import io.raftkv.ctl.base.output.Report;
+import io.raftkv.ctl.base.output.CommandReport;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,10 +31,10 @@ public abstract class FileRollout<P extends RolloutParameters> implements Operat
     protected abstract String title(P parameters);
 
     /** Returns the edit that is applied to each node's file while the node is stopped. */
-    protected abstract NodeEdit edit(P parameters);
+    protected abstract NodeUpdate edit(P parameters);
 
     /** Returns the report for a completed rollout. */
-    protected abstract Report result(P parameters);
+    protected abstract CommandReport result(P parameters);
 
     /** Returns the steps that run before the first node is restarted. */
     protected List<Step> preparation(P parameters) {
@@ -47,8 +47,8 @@ public abstract class FileRollout<P extends RolloutParameters> implements Operat
     }
 
     protected final Procedure procedure(P parameters) {
-        RollingChange rolling = parameters.rolling();
-        NodeEdit edit = edit(parameters);
+        RollingUpdate rolling = parameters.rolling();
+        NodeUpdate edit = edit(parameters);
         List<Step> steps = new ArrayList<>(preparation(parameters));
         steps.addAll(rolling.steps(cluster, edit));
         return Procedure.ofContext(
@@ -77,7 +77,7 @@ public abstract class FileRollout<P extends RolloutParameters> implements Operat
     }
 
     @Override
-    public final Report report(Operation done) {
+    public final CommandReport report(Operation done) {
         return result(done.parameters(parametersType));
     }
 }

@@ -2,5 +2,5 @@ package io.raftkv.ctl.service.rolling;
 
 /** The journaled parameters of a {@link FileRollout}. Each operation kind defines its own JSON format. */
 public interface RolloutParameters {
-    RollingChange rolling();
+    RollingUpdate rolling();
 }

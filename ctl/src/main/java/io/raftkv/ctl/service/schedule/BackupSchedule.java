@@ -1,8 +1,8 @@
 package io.raftkv.ctl.service.schedule;
 
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.util.Check;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  */
 public record BackupSchedule(
         ScheduledJobKind purpose,
-        FileOwner repository,
-        Optional<FileOwner> copiedTo,
+        RepositoryIdentity repository,
+        Optional<RepositoryIdentity> copiedTo,
         String name,
         String when,
         String user,
@@ -65,7 +65,7 @@ public record BackupSchedule(
 
     public BackupSchedule {
         commands = commands.stream().map(List::copyOf).toList();
-        Check.argument(FileOwner.isName(name), "'%s' is not a valid name for a schedule", name);
+        Check.argument(RepositoryIdentity.isName(name), "'%s' is not a valid name for a schedule", name);
         Check.argument(
                 !when.isBlank() && when.chars().allMatch(each -> each >= ' ' && each < 127 && each != '%'),
                 "'%s' is not a valid time",
@@ -94,30 +94,33 @@ public record BackupSchedule(
      * @param name of the schedule
      * @return empty for one that starts no command of ours
      */
-    public static Optional<FileOwner> ownerIn(String file, String name) {
+    public static Optional<RepositoryIdentity> ownerIn(String file, String name) {
         return REPOSITORY
                 .matcher(file)
                 .results()
                 .map(given -> new RepositoryAddress(given.group(1)))
                 .findFirst()
-                .map(address -> FileOwner.in(file, name)
-                        .orElseGet(() -> new FileOwner(name, address, !name.equals(address.defaultName()))));
+                .map(address -> RepositoryIdentity.in(file, name)
+                        .orElseGet(() -> new RepositoryIdentity(name, address, !name.equals(address.defaultName()))));
     }
 
     /** Where the runs of a unit or a crontab leave their figures. */
     static Optional<Path> metricsIn(String file) {
         return METRICS.matcher(file)
                 .results()
-                .map(given -> Path.of(Values.bare(given.group(1))))
+                .map(given -> Path.of(ValueParsers.bare(given.group(1))))
                 .findFirst();
     }
 
     /** The repository that gets the copies of what a unit or a crontab backs up. */
-    static Optional<FileOwner> copiedToIn(String file) {
+    static Optional<RepositoryIdentity> copiedToIn(String file) {
         int lines = file.indexOf(COPIED_TO);
-        return (lines < 0 ? Optional.<FileOwner>empty() : FileOwner.in(file.substring(lines), "unnamed"))
-                .map(owner ->
-                        owner.named() ? owner : new FileOwner(owner.address().defaultName(), owner.address(), false));
+        return (lines < 0
+                        ? Optional.<RepositoryIdentity>empty()
+                        : RepositoryIdentity.in(file.substring(lines), "unnamed"))
+                .map(owner -> owner.named()
+                        ? owner
+                        : new RepositoryIdentity(owner.address().defaultName(), owner.address(), false));
     }
 
     private String heading() {
@@ -195,7 +198,7 @@ public record BackupSchedule(
                     timer(),
                     heading() + "[Unit]\nDescription=RaftKV " + words + ", scheduled\n\n[Timer]\nOnCalendar=" + when
                             + "\nPersistent=true\nRandomizedDelaySec="
-                            + (ScheduleTime.isAtMostHourly(when) ? DELAY : "0")
+                            + (ScheduleExpressions.isAtMostHourly(when) ? DELAY : "0")
                             + "\nFixedRandomDelay=true\n\n[Install]\nWantedBy=timers.target\n");
         }
         units.put(

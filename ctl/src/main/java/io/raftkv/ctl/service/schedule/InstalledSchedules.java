@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.schedule;
 
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import io.raftkv.disk.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +43,8 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** The repositories that get copies of what goes into this one. */
-    List<FileOwner> copiesOf(FileOwner repository) throws IOException {
-        List<FileOwner> copies = new ArrayList<>();
+    List<RepositoryIdentity> copiesOf(RepositoryIdentity repository) throws IOException {
+        List<RepositoryIdentity> copies = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (schedule.purpose() == ScheduledJobKind.BACKUP && Files.isReadable(file)) {
@@ -56,7 +56,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** Where its runs leave their figures. */
-    public Set<Path> metricsOf(FileOwner repository) throws IOException {
+    public Set<Path> metricsOf(RepositoryIdentity repository) throws IOException {
         Set<Path> directories = new LinkedHashSet<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
@@ -69,14 +69,14 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** Whose backups its runs make. */
-    public Optional<String> clusterOf(FileOwner repository) throws IOException {
+    public Optional<String> clusterOf(RepositoryIdentity repository) throws IOException {
         return callers(repository).stream()
                 .flatMap(text -> BackupSchedule.clusterIn(text).stream())
                 .findFirst();
     }
 
     /** The texts of its units or crontabs that call the cluster. */
-    public List<String> callers(FileOwner repository) throws IOException {
+    public List<String> callers(RepositoryIdentity repository) throws IOException {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
@@ -93,7 +93,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** What this repository has here, however it was called then. */
-    public List<BackupSchedule> of(FileOwner repository) throws IOException {
+    public List<BackupSchedule> of(RepositoryIdentity repository) throws IOException {
         List<String> usual = List.of(repository.name(), repository.longerName());
         Set<String> names = new LinkedHashSet<>(usual);
         names.addAll(names());
@@ -113,7 +113,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** The name of the schedule that this repository has here, or else one that no other repository uses. */
-    public String nameFor(FileOwner repository) throws IOException {
+    public String nameFor(RepositoryIdentity repository) throws IOException {
         List<BackupSchedule> own = of(repository);
         if (!own.isEmpty()) {
             return own.get(0).name();
@@ -122,10 +122,10 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** Another repository that uses the plain name here. */
-    public Optional<FileOwner> rivalOf(FileOwner repository) throws IOException {
+    public Optional<RepositoryIdentity> rivalOf(RepositoryIdentity repository) throws IOException {
         for (BackupSchedule schedule : named(repository, repository.name())) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
-            Optional<FileOwner> owner = Files.exists(file)
+            Optional<RepositoryIdentity> owner = Files.exists(file)
                     ? BackupSchedule.ownerIn(
                             new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
                     : Optional.empty();
@@ -154,7 +154,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return names;
     }
 
-    private static List<BackupSchedule> named(FileOwner repository, String name) {
+    private static List<BackupSchedule> named(RepositoryIdentity repository, String name) {
         return Arrays.stream(ScheduledJobKind.values())
                 .map(purpose -> new BackupSchedule(purpose, repository, Optional.empty(), name, "-", "root", List.of()))
                 .toList();
@@ -164,7 +164,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
         return files(schedule).stream().map(directory::resolve).anyMatch(Files::exists);
     }
 
-    private Owner owner(FileOwner repository, String name) throws IOException {
+    private Owner owner(RepositoryIdentity repository, String name) throws IOException {
         Owner found = Owner.NOBODY;
         for (BackupSchedule schedule : named(repository, name)) {
             for (String each : files(schedule)) {
@@ -172,7 +172,7 @@ public record InstalledSchedules(Path directory, boolean cron) {
                 if (!Files.exists(file)) {
                     continue;
                 }
-                Optional<FileOwner> owner =
+                Optional<RepositoryIdentity> owner =
                         BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
                 boolean runsIt = cron || each.equals(schedule.service());
                 // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".

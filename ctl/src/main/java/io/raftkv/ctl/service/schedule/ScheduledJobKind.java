@@ -1,6 +1,6 @@
 package io.raftkv.ctl.service.schedule;
 
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import java.util.Optional;
 
 /**
@@ -24,7 +24,7 @@ public enum ScheduledJobKind {
     Optional<String> nameIn(String file, String ending) {
         return file.startsWith(unit) && file.endsWith(ending)
                 ? Optional.of(file.substring(unit.length(), Math.max(unit.length(), file.length() - ending.length())))
-                        .filter(FileOwner::isName)
+                        .filter(RepositoryIdentity::isName)
                 : Optional.empty();
     }
 }

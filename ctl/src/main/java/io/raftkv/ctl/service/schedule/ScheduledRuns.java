@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.schedule;
 
 import io.raftkv.ctl.base.context.NamedRepository;
-import io.raftkv.ctl.service.repository.FileOwner;
+import io.raftkv.ctl.service.repository.RepositoryIdentity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** What the schedules of this machine do with a repository, as far as this user may read them. */
 public record ScheduledRuns(boolean backups, boolean drills) {
-    public static ScheduledRuns of(Map<String, String> environment, FileOwner owner) {
+    public static ScheduledRuns of(Map<String, String> environment, RepositoryIdentity owner) {
         Set<ScheduledJobKind> purposes = EnumSet.noneOf(ScheduledJobKind.class);
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
@@ -25,11 +25,11 @@ public record ScheduledRuns(boolean backups, boolean drills) {
     }
 
     /** Where the schedules of this machine copy the backups of a repository to, as far as this user may read them. */
-    public static List<NamedRepository> copyTargets(Map<String, String> environment, FileOwner owner) {
+    public static List<NamedRepository> copyTargets(Map<String, String> environment, RepositoryIdentity owner) {
         List<NamedRepository> copies = new ArrayList<>();
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
-                for (FileOwner copy : installed.copiesOf(owner)) {
+                for (RepositoryIdentity copy : installed.copiesOf(owner)) {
                     copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
                 }
             } catch (IOException onlyForRoot) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HostTest {
     private final FakeRunner runner = new FakeRunner();
     private final Host host = new Host("node1", runner, true);
-    private final Service service = new SystemdService(host, "raftkv");
+    private final HostService service = new SystemdService(host, "raftkv");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

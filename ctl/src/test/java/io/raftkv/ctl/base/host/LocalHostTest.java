@@ -126,11 +126,11 @@ final class LocalHostTest {
         Path source = Files.writeString(directory.resolve("source"), "all of it");
         Path target = Files.writeString(directory.resolve("target"), "old");
         HostCommand whole =
-                FileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, PATIENCE);
+                AtomicFileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, PATIENCE);
 
         CommandOutcome outcome = host.run(whole.reading(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
 
-        assertThat(outcome.exitStatus()).isEqualTo(FileCopy.INCOMPLETE_STATUS);
+        assertThat(outcome.exitStatus()).isEqualTo(AtomicFileCopy.INCOMPLETE_STATUS);
         assertThat(target).hasContent("old");
         assertThat(Files.list(directory)).as("nothing beside it").hasSize(2);
     }

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.host.OpenSsh.SshFailure;
+import io.raftkv.ctl.base.host.SshCommandRunner.SshFailureClassifier;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +38,8 @@ final class SshFailureTest {
             Received disconnect from 10.0.0.1 port 22:2: Too many authentication failures | HOST_ACCESS_DENIED | 5
             """)
     void shouldNameWhatSshSays(String message, HostProblem problem, int exitCode) {
-        HostException failure = SshFailure.of("node1", "n1", "n1", "Authorized users only.\n" + message + "\n");
+        HostException failure =
+                SshFailureClassifier.of("node1", "n1", "n1", "Authorized users only.\n" + message + "\n");
 
         assertThat(failure.problem()).isEqualTo(problem);
         assertThat(failure.exitCode().value()).isEqualTo(exitCode);
@@ -49,7 +50,7 @@ final class SshFailureTest {
 
     @Test
     void shouldTellAChangedKeyFromAnUnknownOne() {
-        HostException failure = SshFailure.of("node1", "n1", "n1", CHANGED);
+        HostException failure = SshFailureClassifier.of("node1", "n1", "n1", CHANGED);
 
         assertThat(failure.problem()).isEqualTo(HostProblem.HOST_KEY_CHANGED);
         assertThat(failure.remedy().orElseThrow()).contains("ssh-keygen -R n1");
@@ -57,7 +58,8 @@ final class SshFailureTest {
 
     @Test
     void shouldPassOnWhatItDoesNotKnow() {
-        HostException failure = SshFailure.of("node1", "n1", "n1", "Bad owner or permissions on /home/d/.ssh/config\n");
+        HostException failure =
+                SshFailureClassifier.of("node1", "n1", "n1", "Bad owner or permissions on /home/d/.ssh/config\n");
 
         assertThat(failure.problem()).isEqualTo(HostProblem.HOST_COMMAND_FAILED);
         assertThat(failure).hasMessage("node1: ssh n1 failed: Bad owner or permissions on /home/d/.ssh/config");
@@ -65,7 +67,7 @@ final class SshFailureTest {
 
     @Test
     void shouldTakeSilenceForALostConnection() {
-        assertThat(SshFailure.of("node1", "n1", "n1", ""))
+        assertThat(SshFailureClassifier.of("node1", "n1", "n1", ""))
                 .hasMessage("node1: n1 is unreachable over SSH: the connection was lost");
     }
 

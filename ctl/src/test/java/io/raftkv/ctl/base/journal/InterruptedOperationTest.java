@@ -62,7 +62,7 @@ final class InterruptedOperationTest {
     /** One operation over many processes. */
     private static final class Life {
         final Random random;
-        final FakeWorld world;
+        final FakeOperationTarget world;
         final SimulatedDisk disk;
         final Procedure procedure;
         final List<String> before;
@@ -70,7 +70,7 @@ final class InterruptedOperationTest {
 
         Life(long seed) throws IOException {
             random = new Random(seed);
-            world = new FakeWorld(random.nextLong(), random.nextInt(4));
+            world = new FakeOperationTarget(random.nextLong(), random.nextInt(4));
             before = world.marks();
             disk = new SimulatedDisk(random.nextLong());
             disk.createDirectories(OPS);
@@ -107,7 +107,7 @@ final class InterruptedOperationTest {
                     } else {
                         carryOut();
                     }
-                } catch (FakeWorld.Killed | IOException e) {
+                } catch (FakeOperationTarget.Killed | IOException e) {
                     assertThat(e).isNotInstanceOf(JournalCorruptException.class);
                 }
                 if (power || random.nextInt(4) == 0) {
@@ -134,8 +134,8 @@ final class InterruptedOperationTest {
             }
         }
 
-        private OperationRun run(LockedOperation open) {
-            return new OperationRun(
+        private OperationExecutor run(LockedOperation open) {
+            return new OperationExecutor(
                     procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
         }
 
@@ -168,8 +168,8 @@ final class InterruptedOperationTest {
                     procedure.stepNames());
         }
 
-        private static Operator operator() {
-            return new Operator("eva", null, "here", null);
+        private static OperatorIdentity operator() {
+            return new OperatorIdentity("eva", null, "here", null);
         }
 
         Operation operation() throws IOException {
@@ -182,7 +182,7 @@ final class InterruptedOperationTest {
         }
 
         List<String> expected() {
-            FakeWorld other = new FakeWorld(0, 0);
+            FakeOperationTarget other = new FakeOperationTarget(0, 0);
             before.forEach(other::add);
             marksOfSteps.stream()
                     .filter(marks -> !before.contains(marks.get(marks.size() - 1)))

@@ -3,7 +3,7 @@ package io.raftkv.ctl.base.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.base.journal.JournalFile.JournalLines;
+import io.raftkv.ctl.base.journal.JournalFile.JournalCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ final class JournalDamageTest {
     @Test
     void shouldReadTheWholeLinesOfAJournalThatWasCutAnywhere() throws IOException {
         byte[] whole = Files.readAllBytes(GOLDEN);
-        List<JournalRecord> all = JournalLines.decode(GOLDEN, whole).records();
+        List<JournalRecord> all = JournalCodec.decode(GOLDEN, whole).records();
         for (int length = 0; length <= whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
             int lines = (int) new String(cut, java.nio.charset.StandardCharsets.ISO_8859_1)
@@ -26,10 +26,10 @@ final class JournalDamageTest {
                     .filter(c -> c == '\n')
                     .count();
 
-            JournalLines.Content content = JournalLines.decode(GOLDEN, cut);
+            JournalCodec.Content content = JournalCodec.decode(GOLDEN, cut);
 
             assertThat(content.records()).as("cut at %d", length).isEqualTo(all.subList(0, lines));
-            assertThat(JournalLines.decode(GOLDEN, Arrays.copyOf(cut, length + 700))
+            assertThat(JournalCodec.decode(GOLDEN, Arrays.copyOf(cut, length + 700))
                             .records())
                     .as("cut at %d, zeros behind", length)
                     .isEqualTo(all.subList(0, lines));
@@ -44,7 +44,7 @@ final class JournalDamageTest {
             byte[] flipped = whole.clone();
             flipped[at] ^= 0x11;
             int position = at;
-            assertThatThrownBy(() -> JournalLines.decode(GOLDEN, flipped))
+            assertThatThrownBy(() -> JournalCodec.decode(GOLDEN, flipped))
                     .as("byte %d", at)
                     .isInstanceOf(JournalCorruptException.class)
                     .hasMessageContaining("is corrupt at line " + line(whole, position) + ", byte ");
@@ -54,11 +54,11 @@ final class JournalDamageTest {
     @Test
     void shouldTakeADamagedLastLineAsNeverWritten() throws IOException {
         byte[] whole = Files.readAllBytes(GOLDEN);
-        int records = JournalLines.decode(GOLDEN, whole).records().size();
+        int records = JournalCodec.decode(GOLDEN, whole).records().size();
         for (int at = lastLine(whole); at < whole.length; at++) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 0x11;
-            assertThat(JournalLines.decode(GOLDEN, flipped).records()).hasSize(records - 1);
+            assertThat(JournalCodec.decode(GOLDEN, flipped).records()).hasSize(records - 1);
         }
     }
 
@@ -70,7 +70,7 @@ final class JournalDamageTest {
         byte[] line =
                 String.format("%08x %s%n", crc.getValue(), json).getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
-        assertThatThrownBy(() -> JournalLines.decode(GOLDEN, line))
+        assertThatThrownBy(() -> JournalCodec.decode(GOLDEN, line))
                 .isInstanceOf(JournalCorruptException.class)
                 .hasMessageContaining("teleported");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.api.Json;
-import io.raftkv.ctl.base.journal.JournalFile.JournalLines;
+import io.raftkv.ctl.base.journal.JournalFile.JournalCodec;
 import io.raftkv.ctl.base.journal.JournalRecord.AbortBegun;
 import io.raftkv.ctl.base.journal.JournalRecord.Begun;
 import io.raftkv.ctl.base.journal.JournalRecord.Done;
@@ -25,8 +25,8 @@ final class JournalGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/operation-v1/9f2c.journal");
 
     private static List<JournalRecord> records() {
-        Operator eva = new Operator("root", "eva", "bastion", "192.0.2.7");
-        Operator cron = new Operator("raftkv", null, "node1", null);
+        OperatorIdentity eva = new OperatorIdentity("root", "eva", "bastion", "192.0.2.7");
+        OperatorIdentity cron = new OperatorIdentity("raftkv", null, "node1", null);
         ObjectNode parameters = Json.mapper().createObjectNode().put("archive", "/backup/nightly.tar.gz");
         long at = 1_767_960_000_000L;
         return List.of(
@@ -57,7 +57,7 @@ final class JournalGoldenTest {
 
     private static byte[] written() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        records().forEach(record -> bytes.writeBytes(JournalLines.encode(record)));
+        records().forEach(record -> bytes.writeBytes(JournalCodec.encode(record)));
         return bytes.toByteArray();
     }
 
@@ -69,7 +69,7 @@ final class JournalGoldenTest {
         }
         byte[] golden = Files.readAllBytes(GOLDEN);
 
-        JournalLines.Content content = JournalLines.decode(GOLDEN, golden);
+        JournalCodec.Content content = JournalCodec.decode(GOLDEN, golden);
 
         assertThat(content.records()).isEqualTo(records());
         assertThat(content.validBytes()).isEqualTo(golden.length);

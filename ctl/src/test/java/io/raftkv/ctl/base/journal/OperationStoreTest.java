@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class OperationStoreTest {
-    private static final Operator EVA = new Operator("eva", null, "here", null);
+    private static final OperatorIdentity EVA = new OperatorIdentity("eva", null, "here", null);
     private static final Instant START = Instant.parse("2026-01-09T12:00:00Z");
 
     @TempDir
@@ -206,7 +206,7 @@ final class OperationStoreTest {
                 subject,
                 Optional.empty(),
                 Json.mapper().createObjectNode(),
-                List.of(new FakeWorld(1, 0).step("only", List.of("mark"))),
+                List.of(new FakeOperationTarget(1, 0).step("only", List.of("mark"))),
                 List.of());
         return store.begin(procedure, store.freeId(), "prod", EVA, "1.0.0");
     }

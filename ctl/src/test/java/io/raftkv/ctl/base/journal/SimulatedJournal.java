@@ -20,8 +20,8 @@ public final class SimulatedJournal {
         disk.createDirectories(OPS);
     }
 
-    public static Operator operator() {
-        return new Operator("eva", null, "here", null);
+    public static OperatorIdentity operator() {
+        return new OperatorIdentity("eva", null, "here", null);
     }
 
     /** Begins the operation, or goes on with it. */
@@ -55,8 +55,8 @@ public final class SimulatedJournal {
                 procedure.stepNames());
     }
 
-    public OperationRun run(Procedure procedure, LockedOperation open) {
-        return new OperationRun(
+    public OperationExecutor run(Procedure procedure, LockedOperation open) {
+        return new OperationExecutor(
                 procedure, open, OperationListener.NONE, () -> false, StepPermit.ALWAYS, Clock.systemUTC());
     }
 

@@ -19,7 +19,7 @@ final class MarkdownTest {
     void shouldRenderEveryPartOfAReport() {
         Table table = Table.of(Column.left("KEY"), Column.left("ID").wide(), Column.right("SIZE"))
                 .row("a|b", 1, 2);
-        Report report = Report.of("Any", List.of())
+        CommandReport report = CommandReport.of("Any", List.of())
                 .heading(1, "Keys")
                 .line()
                 .table(table)

@@ -44,8 +44,8 @@ final class OutputTest {
         return stream.toString(StandardCharsets.UTF_8);
     }
 
-    private static Report report() {
-        return Report.of("Key", Map.of("key", HOSTILE))
+    private static CommandReport report() {
+        return CommandReport.of("Key", Map.of("key", HOSTILE))
                 .line("key ", HOSTILE + "\n")
                 .table(Table.withHeadings("KEY", "SIZE").row(Cell.of(HOSTILE, TextStyle.GOOD), 1))
                 .name(HOSTILE);
@@ -64,14 +64,14 @@ final class OutputTest {
     /** Readers of YAML 1.1 take a lone equals sign for something else than text. */
     @Test
     void shouldQuoteTextThatYamlTakesForSomethingElse() {
-        output(OutputFormat.YAML, false, 80).print(Report.of("Key", Map.of("value", "=")));
+        output(OutputFormat.YAML, false, 80).print(CommandReport.of("Key", Map.of("value", "=")));
 
         assertThat(text(out)).contains("value: '='");
     }
 
     @Test
     void shouldBreakSentencesBetweenWordsWhereTheTerminalEnds() {
-        Report report = Report.of("Finding", Map.of())
+        CommandReport report = CommandReport.of("Finding", Map.of())
                 .sentence(5, Cell.of("FAIL ", TextStyle.BAD), "NODE_DOWN node1: ", "it does not answer");
 
         output(OutputFormat.TABLE, true, 30).print(report);
@@ -86,7 +86,8 @@ final class OutputTest {
                 .remark("nothing is known here")
                 .row("b", 2);
 
-        output(OutputFormat.TABLE, true, 80).print(Report.of("Keys", Map.of()).table(table));
+        output(OutputFormat.TABLE, true, 80)
+                .print(CommandReport.of("Keys", Map.of()).table(table));
 
         assertThat(text(out).lines()).containsExactly("KEY  SIZE", "a    1", "nothing is known here", "b    2");
     }
@@ -118,7 +119,7 @@ final class OutputTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 40, 200})
     void shouldNotLetAMovingLineWrap(int columns) {
-        try (Progress progress = output(OutputFormat.TABLE, false, columns)
+        try (ProgressBar progress = output(OutputFormat.TABLE, false, columns)
                 .progress("reading /var/backups/raftkv/größe/日本/2026-01-01.rkv", 1000)) {
             progress.advance(500);
             progress.note(HOSTILE);
@@ -148,9 +149,9 @@ final class OutputTest {
     @Test
     void shouldOnlyAddTextOnADumbTerminal() {
         Output output = output(OutputFormat.TABLE, true, 80);
-        output.printNext(Report.of("Key", Map.of()).line(Cell.of("bad", TextStyle.BAD)));
+        output.printNext(CommandReport.of("Key", Map.of()).line(Cell.of("bad", TextStyle.BAD)));
         output.warn("bad");
-        Progress progress = output.waiting("stopping node2");
+        ProgressBar progress = output.waiting("stopping node2");
         progress.close();
 
         assertThat(text(out)).isEqualTo("bad\n");
@@ -164,8 +165,10 @@ final class OutputTest {
                 .row("kv-1.frankfurt.example", "1.2GiB", "up", "41%")
                 .sparing("WAL", "DISK");
 
-        output(OutputFormat.TABLE, false, 35).print(Report.of("Nodes", "none").table(table));
-        output(OutputFormat.WIDE, false, 35).print(Report.of("Nodes", "none").table(table));
+        output(OutputFormat.TABLE, false, 35)
+                .print(CommandReport.of("Nodes", "none").table(table));
+        output(OutputFormat.WIDE, false, 35)
+                .print(CommandReport.of("Nodes", "none").table(table));
 
         assertThat(text(out)).contains("kv-1.frankfurt.example  up     41%", "1.2GiB");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class AccessIT {
     @TempDir
     private Path secrets;
 
-    private MortalProgram program;
+    private KillableCtl program;
 
     @AfterEach
     void stopPlayground() {
@@ -41,7 +41,7 @@ final class AccessIT {
     @Test
     @Tag("smoke")
     void shouldGiveAccessAndTakeItBackThroughARestoreAndTheLossOfAllTokens() throws Exception {
-        program = new MortalProgram(home, new Random());
+        program = new KillableCtl(home, new Random());
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         assertThat(program.ctl("token", "create", "early", "--role", "admin").err())

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.base.host.SecretsFile;
-import io.raftkv.ctl.service.credentials.ClusterSecret;
+import io.raftkv.ctl.base.host.ServiceEnvFile;
+import io.raftkv.ctl.service.credentials.JwtSecret;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** The files on the hosts alone tell how far a change of the secret has come. */
 final class SecretRotationTest {
     private static final String BY_HAND = "x".repeat(32);
-    private static final String FIRST = ClusterSecret.random(1);
-    private static final String SECOND = ClusterSecret.random(2);
+    private static final String FIRST = JwtSecret.random(1);
+    private static final String SECOND = JwtSecret.random(2);
 
     @Test
     void shouldBeginTheNextChangeOnlyWhenNoNodeHasTwoSecrets() {
@@ -22,7 +22,7 @@ final class SecretRotationTest {
         assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
                 .isEqualTo(1);
         assertThat(AccessRotateCommand.nextNumber(
-                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD)))
+                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretRotationOperation.SECOND_IS_OLD)))
                 .isEqualTo(2);
         assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, ""))))
                 .isEqualTo(3);
@@ -31,7 +31,7 @@ final class SecretRotationTest {
     @Test
     void shouldNeverTakeTheNewSecretForTheOldOne() {
         assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
-        assertThat(turnsLeft(file(SECOND, FIRST) + SecretChange.SECOND_IS_OLD))
+        assertThat(turnsLeft(file(SECOND, FIRST) + SecretRotationOperation.SECOND_IS_OLD))
                 .containsExactly(SecretRotationPhase.FORGET);
     }
 
@@ -48,9 +48,9 @@ final class SecretRotationTest {
         String saved =
                 "# Secrets\r\n#RAFTKV_JWT_SECRET=\r\nRAFTKV_JWT_SECRET=old\r\nJAVA_OPTS=-Dx=1\r\n RAFTKV_JWT_SECRET = \"a b=\" ";
 
-        assertThat(SecretsFile.valueIn(saved, SecretsFile.SECRET)).hasValue("\"a b=\"");
-        assertThat(SecretsFile.valueIn(saved, SecretsFile.SECOND_SECRET)).isEmpty();
-        assertThat(SecretsFile.with(saved, SecretsFile.SECRET, Optional.of("new")))
+        assertThat(ServiceEnvFile.valueIn(saved, ServiceEnvFile.SECRET)).hasValue("\"a b=\"");
+        assertThat(ServiceEnvFile.valueIn(saved, ServiceEnvFile.SECOND_SECRET)).isEmpty();
+        assertThat(ServiceEnvFile.with(saved, ServiceEnvFile.SECRET, Optional.of("new")))
                 .isEqualTo("# Secrets\n#RAFTKV_JWT_SECRET=\nJAVA_OPTS=-Dx=1\nRAFTKV_JWT_SECRET=new\n");
     }
 
@@ -62,6 +62,6 @@ final class SecretRotationTest {
     }
 
     private static String file(String used, String also) {
-        return SecretsFile.SECRET + "=" + used + "\n" + SecretsFile.SECOND_SECRET + "=" + also + "\n";
+        return ServiceEnvFile.SECRET + "=" + used + "\n" + ServiceEnvFile.SECOND_SECRET + "=" + also + "\n";
     }
 }

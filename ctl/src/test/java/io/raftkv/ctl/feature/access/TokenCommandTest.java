@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.access.TokenSecret;
-import io.raftkv.ctl.base.context.SecretFile;
+import io.raftkv.ctl.base.context.StagedSecretFile;
 import io.raftkv.ctl.testing.CtlRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,10 +79,10 @@ final class TokenCommandTest {
         Path file = Files.writeString(Files.createDirectory(home.resolve("app")).resolve("token"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 
-        SecretFile.prepare(file, "refused").close();
+        StagedSecretFile.prepare(file, "refused").close();
         assertThat(file).hasContent("old");
 
-        try (SecretFile next = SecretFile.prepare(file, "new")) {
+        try (StagedSecretFile next = StagedSecretFile.prepare(file, "new")) {
             next.putInPlace();
         }
         assertThat(file).hasContent("new");

@@ -8,8 +8,8 @@ import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Test restores into real agents, beside a cluster that lives. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class BackupDrillIT {
     private static final int KEYS = 30;
     private static final Duration GONE_WITHIN = Duration.ofSeconds(60);
@@ -35,11 +35,11 @@ final class BackupDrillIT {
     private Path home;
 
     private Path work;
-    private MortalProgram program;
+    private KillableCtl program;
 
     @BeforeEach
     void backUp() throws Exception {
-        program = new MortalProgram(home, new Random(1));
+        program = new KillableCtl(home, new Random(1));
         work = Files.createDirectory(home.resolve("work"));
         program.succeed("playground", "start", "--nodes", "1");
         Path keys = home.resolve("keys.ndjson");
@@ -161,11 +161,11 @@ final class BackupDrillIT {
         Process process = program.start("backup", "drill", "--work-dir", work.toString(), "--context", "playground");
         boolean ended = process.waitFor((long) (random.nextDouble() * wholeNanos), TimeUnit.NANOSECONDS);
         switch (victim) {
-            case RAFTKVCTL_BY_CONTROL_C -> MortalProgram.signal("INT", process);
+            case RAFTKVCTL_BY_CONTROL_C -> KillableCtl.signal("INT", process);
             case ITS_AGENT -> process.descendants().forEach(ProcessHandle::destroyForcibly);
             case RAFTKVCTL -> process.destroyForcibly();
         }
-        assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
 
         Await.that(

@@ -12,7 +12,7 @@ import io.raftkv.wal.WalEntry;
 import io.raftkv.wal.WalListener;
 import io.raftkv.wal.WalOptions;
 import io.raftkv.wal.WalRecovery;
-import io.raftkv.wal.WalScan;
+import io.raftkv.wal.WalScanner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class ForgedArchive {
         LocalDisk disk = new LocalDisk();
         VerifiedBackup original = new BackupVerifier(disk).verify(honest, (done, total) -> {});
         List<WalEntry> entries = new ArrayList<>();
-        new WalScan(disk, data)
+        new WalScanner(disk, data)
                 .upTo(original.last().index())
                 .run((entry, file, offset, length) -> entries.add(changed(entry, value, other)));
         Path log = target.resolveSibling("forged-log");

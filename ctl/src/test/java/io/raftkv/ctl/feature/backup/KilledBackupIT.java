@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.snapshot.FileDigest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real raftkvctl that is killed with -9 while it backs a real cluster up into a repository, and the agent that it
  * reads from: nothing half carries a backup's name, old backups stay as they are, and running it again ends right.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class KilledBackupIT {
     private static final int KILLS = 6;
     private static final int TORTURE_KILLS = 100;
@@ -51,7 +51,7 @@ final class KilledBackupIT {
 
     private Path repo;
     private String endpoints;
-    private MortalProgram program;
+    private KillableCtl program;
     private final Map<Moment, Integer> seen = new EnumMap<>(Moment.class);
 
     @AfterEach
@@ -61,7 +61,7 @@ final class KilledBackupIT {
 
     @Test
     void shouldEndRightWhenItIsRunAgain() throws Exception {
-        program = new MortalProgram(home, new Random(1));
+        program = new KillableCtl(home, new Random(1));
         repo = home.resolve("repo");
         program.succeed("playground", "start", "--nodes", "2");
         endpoints = endpoints();
@@ -119,7 +119,7 @@ final class KilledBackupIT {
         String said = program.said();
         String source = said.substring(said.lastIndexOf("Source ") + 7).split(" ")[0];
         program.succeed("playground", "kill", source);
-        assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(process.exitValue())
                 .as(program.said())
@@ -147,7 +147,7 @@ final class KilledBackupIT {
         long bytes = random.nextInt(VALUES * VALUE_BYTES);
         Await.closely(
                 () -> moment + " or the end; " + program.said(),
-                MortalProgram.STEP_MAX,
+                KillableCtl.STEP_MAX,
                 () -> !process.isAlive()
                         || switch (moment) {
                             case ANY -> System.nanoTime() >= until;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class ScheduleTokenIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
 
     @AfterEach
     void stopPlayground() {
@@ -42,7 +42,7 @@ final class ScheduleTokenIT {
 
     @Test
     void shouldBackUpWithATokenOfItsOwnThatEndsWithTheSchedule() throws Exception {
-        program = new MortalProgram(home, new Random());
+        program = new KillableCtl(home, new Random());
         program.succeed("playground", "start", "--nodes", "1", "--access", "closed");
         program.succeed("kv", "put", "a", "1");
         program.succeed("repo", "init", home.resolve("repo").toString(), "--name", "main");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.node.ConfigResponse;
 import io.raftkv.api.node.ReportedSetting;
 import io.raftkv.config.ConfigFile;
-import io.raftkv.ctl.service.config.StartInstructions.NextStart;
+import io.raftkv.ctl.service.config.NodeStartupConfig.NextStartSettings;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ final class NextStartTest {
 
     @Test
     void shouldBelieveTheFileAsItStandsNow() {
-        NextStart next = new NextStart(running("false", "file"), written("raft:\n  bootstrap: true\n"));
+        NextStartSettings next = new NextStartSettings(running("false", "file"), written("raft:\n  bootstrap: true\n"));
 
         assertThat(next.value(KEY)).contains("true");
     }
@@ -34,7 +34,8 @@ final class NextStartTest {
     @Test
     void shouldBelieveEnvironmentAndCommandLineMoreThanTheFile() {
         for (String source : List.of("environment", "flag")) {
-            NextStart next = new NextStart(running("false", source), written("raft:\n  bootstrap: true\n"));
+            NextStartSettings next =
+                    new NextStartSettings(running("false", source), written("raft:\n  bootstrap: true\n"));
 
             assertThat(next.value(KEY)).as(source).contains("false");
         }
@@ -42,9 +43,9 @@ final class NextStartTest {
 
     @Test
     void shouldTakeWhatIsInForceWhereTheFileCannotBeRead() {
-        assertThat(new NextStart(running("true", "file"), Optional.empty()).value(KEY))
+        assertThat(new NextStartSettings(running("true", "file"), Optional.empty()).value(KEY))
                 .contains("true");
-        assertThat(new NextStart(Optional.empty(), Optional.empty()).value(KEY))
+        assertThat(new NextStartSettings(Optional.empty(), Optional.empty()).value(KEY))
                 .as("neither is known")
                 .isEmpty();
     }
@@ -52,16 +53,16 @@ final class NextStartTest {
     /** The variable stands on the other machine. */
     @Test
     void shouldNotGuessAVariable() {
-        NextStart next = new NextStart(Optional.empty(), written("raft:\n  join_addr: \"${SEED}\"\n"));
+        NextStartSettings next = new NextStartSettings(Optional.empty(), written("raft:\n  join_addr: \"${SEED}\"\n"));
 
         assertThat(next.value("raft.join_addr")).isEmpty();
     }
 
     @Test
     void shouldTellNoValueFromNotKnown() {
-        assertThat(new NextStart(Optional.empty(), written("")).value("raft.join_addr"))
+        assertThat(new NextStartSettings(Optional.empty(), written("")).value("raft.join_addr"))
                 .contains("");
-        assertThat(new NextStart(running(null, "flag"), Optional.empty()).value(KEY))
+        assertThat(new NextStartSettings(running(null, "flag"), Optional.empty()).value(KEY))
                 .contains("");
     }
 }

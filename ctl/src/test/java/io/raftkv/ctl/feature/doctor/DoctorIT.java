@@ -11,10 +11,10 @@ import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.host.FreePorts;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.SmallDisk;
-import io.raftkv.tls.CertificateMaker;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
+import io.raftkv.tls.CertificateGenerator;
 import io.raftkv.tls.IssuedCertificate;
 import io.raftkv.tls.PemFiles;
 import io.raftkv.tls.TestAuthority;
@@ -48,7 +48,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Faults of real agents: each is found, its remedy is carried out as printed, and it is gone. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class DoctorIT {
     private static final Duration FOUND_MAX = Duration.ofMinutes(1);
     private static final Pattern COMMAND = Pattern.compile("raftkvctl ([^;]+)");
@@ -57,16 +57,16 @@ final class DoctorIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
 
     private void startPlayground() throws IOException {
         Path agent = Files.writeString(home.resolve("raftkv-agent"), """
                 #!/bin/sh
                 export JAVA_OPTS="$JAVA_OPTS -Draftkv.scrubMillis=3000"
                 exec %s/bin/raftkv-agent "$@"
-                """.formatted(MortalProgram.AGENT));
+                """.formatted(KillableCtl.AGENT));
         Files.setPosixFilePermissions(agent, PosixFilePermissions.fromString("rwxr-xr-x"));
-        program = new MortalProgram(home, new Random(), agent);
+        program = new KillableCtl(home, new Random(), agent);
         program.succeed("playground", "start", "--nodes", "3");
         program.succeed("context", "use", "playground");
     }
@@ -213,7 +213,7 @@ final class DoctorIT {
         List<Integer> ports = FreePorts.choose(2);
         String url = "https://127.0.0.1:" + ports.get(0);
         Path token = home.resolve("token");
-        program = new MortalProgram(home, new Random());
+        program = new KillableCtl(home, new Random());
         program.succeed(
                 "context",
                 "add",
@@ -243,7 +243,7 @@ final class DoctorIT {
     }
 
     private void certifyFor(int days) throws Exception {
-        CertificateMaker maker = TestAuthority.days(-365, days);
+        CertificateGenerator maker = TestAuthority.days(-365, days);
         IssuedCertificate authority = maker.authority("CA");
         IssuedCertificate node = maker.node(authority, "node", List.of("127.0.0.1"));
         Files.writeString(home.resolve("node.key"), PemFiles.text(node.key()));
@@ -273,7 +273,7 @@ final class DoctorIT {
                   tls: {enabled: true, certificate: %2$s/member.pem, key: %2$s/node.key, ca: %2$s/member.pem}
                 """.formatted(ports.get(0), home, ports.get(1)));
         ProcessBuilder builder = new ProcessBuilder(
-                MortalProgram.AGENT.resolve("bin/raftkv-agent").toString(), "--config", configuration.toString());
+                KillableCtl.AGENT.resolve("bin/raftkv-agent").toString(), "--config", configuration.toString());
         builder.environment().put("RAFTKV_JWT_SECRET", Tokens.SECRET);
         return builder.redirectErrorStream(true)
                 .redirectOutput(home.resolve("agent.log").toFile())

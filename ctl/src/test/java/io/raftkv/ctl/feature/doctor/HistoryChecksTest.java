@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistorySample;
-import io.raftkv.ctl.service.history.MadeUpCluster;
-import io.raftkv.ctl.service.history.NodePast;
+import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.SyntheticCluster;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -48,7 +48,7 @@ class HistoryChecksTest {
             ROUND_TRIP_MICROS, 300L);
 
     private final List<Change> changes = new ArrayList<>();
-    private final List<NodePast> others = new ArrayList<>();
+    private final List<NodeHistory> others = new ArrayList<>();
     private List<HistorySample> hours = List.of();
     private int minutes = 3 * DAY;
 
@@ -92,7 +92,7 @@ class HistoryChecksTest {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
 
         HistoryCheckResult result =
-                check(Complaint.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
+                check(DoctorFinding.warning("WRITE_LATENCY", "node2", "slow", null, null, "HighWriteLatency"));
 
         assertThat(result.complaints()).singleElement().satisfies(found -> {
             assertThat(found.evidence()).isEqualTo("slow; p99 put latency is 120 ms, up from 3 ms before 09:12 today");
@@ -191,8 +191,8 @@ class HistoryChecksTest {
 
     @Test
     void shouldOnlyRemarkOnNodesThatTellNothing() {
-        others.add(NodePast.unknown("node1", NodePast.TOO_OLD));
-        others.add(NodePast.unknown("node3", "this token may not"));
+        others.add(NodeHistory.unknown("node1", NodeHistory.TOO_OLD));
+        others.add(NodeHistory.unknown("node3", "this token may not"));
 
         assertThat(check())
                 .isEqualTo(new HistoryCheckResult(
@@ -250,18 +250,18 @@ class HistoryChecksTest {
     }
 
     private List<String> codes() {
-        return check().complaints().stream().map(Complaint::code).toList();
+        return check().complaints().stream().map(DoctorFinding::code).toList();
     }
 
-    private HistoryCheckResult check(Complaint... found) {
-        List<NodePast> pasts = new ArrayList<>(others);
-        pasts.add(NodePast.of(
+    private HistoryCheckResult check(DoctorFinding... found) {
+        List<NodeHistory> pasts = new ArrayList<>(others);
+        pasts.add(NodeHistory.of(
                 "node2",
                 IntStream.iterate(minutes - 1, age -> age >= 0, age -> age - 1)
                         .mapToObj(this::minute)
                         .toList(),
                 List.of()));
-        List<NodeFacts> nodes = MadeUpCluster.STATUS.nodes().stream()
+        List<NodeFacts> nodes = SyntheticCluster.STATUS.nodes().stream()
                 .map(node -> new NodeFacts(
                         node,
                         Optional.empty(),
@@ -272,8 +272,8 @@ class HistoryChecksTest {
                         Optional.empty()))
                 .toList();
         HistoryCheckResult result = HistoryChecks.of(
-                new Examination(MadeUpCluster.STATUS, nodes, Optional.empty(), List.of()),
-                new Memories(pasts, List.of(NodePast.of("node2", hours, List.of())), NOW),
+                new ClusterFacts(SyntheticCluster.STATUS, nodes, Optional.empty(), List.of()),
+                new NodeHistories(pasts, List.of(NodeHistory.of("node2", hours, List.of())), NOW),
                 List.of(found),
                 ZoneOffset.UTC);
         result.complaints()

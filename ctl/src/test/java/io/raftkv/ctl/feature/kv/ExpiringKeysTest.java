@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.command.Bytes;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.file.Path;
@@ -50,9 +50,9 @@ final class ExpiringKeysTest {
     }
 
     private void putOneOfEachKind() {
-        cluster.put(Bytes.utf8("lock"), new byte[] {'1'}, new KeyLife.OfSession("58"));
+        cluster.put(Bytes.utf8("lock"), new byte[] {'1'}, new KeyTtl.OfSession("58"));
         cluster.put(Bytes.utf8("plain"), new byte[] {'1'});
-        cluster.put(Bytes.utf8("timed"), new byte[] {'1'}, new KeyLife.Timed(29_500));
+        cluster.put(Bytes.utf8("timed"), new byte[] {'1'}, new KeyTtl.Timed(29_500));
     }
 
     @Test
@@ -63,7 +63,7 @@ final class ExpiringKeysTest {
 
         assertThat(again.err()).isEmpty();
         assertThat(again.out()).isEqualTo("k  revision 2  expires in 1m30s\n");
-        assertThat(cluster.life("k")).isEqualTo(new KeyLife.Timed(90_000));
+        assertThat(cluster.life("k")).isEqualTo(new KeyTtl.Timed(90_000));
     }
 
     @ParameterizedTest
@@ -99,8 +99,8 @@ final class ExpiringKeysTest {
 
         assertThat(export.out()).contains("\"ttl_ms\":29500").doesNotContain("lock");
         assertThat(export.err()).contains("exported 2 keys, 1 skipped (attached to sessions)");
-        assertThat(cluster.life("timed")).isEqualTo(new KeyLife.Timed(29_500));
-        assertThat(cluster.life("plain")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(cluster.life("timed")).isEqualTo(new KeyTtl.Timed(29_500));
+        assertThat(cluster.life("plain")).isEqualTo(KeyTtl.PERMANENT);
     }
 
     @Test
@@ -122,14 +122,14 @@ final class ExpiringKeysTest {
             """)
     void shouldImportTheTimeLeftAsNearAsAnAgentTakesIt(String text, long millis) {
         assertThat(given(text.translateEscapes(), "kv import").code()).isEqualTo(ExitCode.OK);
-        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(millis));
+        assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(millis));
     }
 
     @Test
     void shouldKeepTheTtlOfAValueThatTravelsAlone() {
         given("{'key':'a','ttl_ms':2000,'value':'" + "x".repeat(300_000) + "'}", "kv import");
 
-        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(2000));
+        assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(2000));
     }
 
     @ParameterizedTest
@@ -161,11 +161,11 @@ final class ExpiringKeysTest {
             })
     void shouldLetLeasedKeysOfOtherStoresExpireOnlyWhenAsked(String export) {
         assertThat(given(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
-        assertThat(cluster.life("a")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(cluster.life("a")).isEqualTo(KeyTtl.PERMANENT);
 
         assertThat(given(export, "kv import --lease-ttl 10m").err()).doesNotContain("warning");
-        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(600_000));
-        assertThat(cluster.life("b")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(600_000));
+        assertThat(cluster.life("b")).isEqualTo(KeyTtl.PERMANENT);
     }
 
     @Test

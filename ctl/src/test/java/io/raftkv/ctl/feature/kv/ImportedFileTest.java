@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
-import io.raftkv.ctl.base.client.KeyLife;
+import io.raftkv.ctl.base.client.KeyTtl;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeCluster;
 import java.nio.charset.StandardCharsets;
@@ -321,8 +321,8 @@ final class ImportedFileTest {
     void shouldAcceptAWholeTtlInFloatingPointNotation(String ttl) {
         given("key,value,ttl_ms\na,1," + ttl + "\nb,2,\n", "kv", "import");
 
-        assertThat(cluster.life("a")).isEqualTo(new KeyLife.Timed(3_600_000));
-        assertThat(cluster.life("b")).isEqualTo(KeyLife.PERMANENT);
+        assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(3_600_000));
+        assertThat(cluster.life("b")).isEqualTo(KeyTtl.PERMANENT);
         assertThat(given("key;value;ttl_ms\nc;1;60.000\n", "kv", "import").code())
                 .isEqualTo(ExitCode.USAGE);
     }

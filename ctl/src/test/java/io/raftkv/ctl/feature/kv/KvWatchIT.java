@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.ctl.testing.Await;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real program follows real agents, and the one that it listens to is killed. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class KvWatchIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Notes its process, and then takes as long as the test wants. */
@@ -28,7 +28,7 @@ final class KvWatchIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
     private final List<Process> watchers = new ArrayList<>();
 
     @AfterEach
@@ -40,7 +40,7 @@ final class KvWatchIT {
     @Test
     @Tag("smoke")
     void shouldShowEachChangeOnceAndRunTheCommandAfterTheLastOne() throws Exception {
-        program = new MortalProgram(home, new Random(0));
+        program = new KillableCtl(home, new Random(0));
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         watchers.add(program.start("kv", "watch", "app/", "-o", "name"));

@@ -1,14 +1,14 @@
 package io.raftkv.ctl.feature.lock;
 
-import static io.raftkv.ctl.feature.lock.Brood.SOON;
+import static io.raftkv.ctl.feature.lock.ProcessTreeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,20 +33,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real program holds locks of real agents, and it or they are killed and stopped. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LockCommandIT {
     @TempDir
     private static Path home;
 
-    private static MortalProgram program;
+    private static KillableCtl program;
 
     private final List<Process> holders = new ArrayList<>();
-    private Brood brood;
+    private ProcessTreeFixture brood;
 
     @BeforeAll
     static void startCluster() {
-        program = new MortalProgram(home, new Random(0));
+        program = new KillableCtl(home, new Random(0));
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
         // The first session of a cluster takes longer than the short ones of these tests should.
@@ -60,7 +60,7 @@ final class LockCommandIT {
 
     @BeforeEach
     void prepare() throws IOException {
-        brood = new Brood(home);
+        brood = new ProcessTreeFixture(home);
     }
 
     @AfterEach
@@ -132,9 +132,9 @@ final class LockCommandIT {
     void shouldForwardSignalsWithoutAThreadDump() throws Exception {
         Process holder = hold("signals", "1m", "trap 'touch USR1' USR1; trap 'touch USR2' USR2");
 
-        MortalProgram.signal("QUIT", holder);
+        KillableCtl.signal("QUIT", holder);
         for (String signal : List.of("USR1", "USR2")) {
-            MortalProgram.signal(signal, holder);
+            KillableCtl.signal(signal, holder);
             Await.that("the job gets " + signal, SOON, () -> Files.exists(brood.file(signal)));
         }
 
@@ -173,7 +173,7 @@ final class LockCommandIT {
         Process holder = hold("stopped", "3s", "trap '' TERM");
         Path seen = home.resolve("seen");
 
-        MortalProgram.signal("STOP", holder);
+        KillableCtl.signal("STOP", holder);
         String look = "for pid in $(cat \"$1\"); do grep -s '^State:.[^ZX]' /proc/$pid/status; done >\"$2\"; sleep 120";
         Process next = program.start(
                 "lock",
@@ -187,12 +187,12 @@ final class LockCommandIT {
                 seen.toString());
         holders.add(next);
         Await.that("the next one runs", SOON, () -> Files.exists(seen));
-        MortalProgram.signal("CONT", holder);
+        KillableCtl.signal("CONT", holder);
 
         assertThat(statusOf(holder)).isEqualTo(ExitCode.LOCKED.value());
         assertThat(seen).as("processes of the first command").isEmptyFile();
 
-        MortalProgram.signal("TERM", next);
+        KillableCtl.signal("TERM", next);
         assertThat(statusOf(next)).isEqualTo(143);
         assertThat(program.ctl("kv", "get", "locks/stopped").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
@@ -216,7 +216,7 @@ final class LockCommandIT {
 
         assertThat(program.ctl("lock", "steady", "--no-wait", "--", "true").code())
                 .isEqualTo(ExitCode.LOCKED);
-        MortalProgram.signal("INT", holder);
+        KillableCtl.signal("INT", holder);
         assertThat(statusOf(holder)).as(program.said()).isEqualTo(42);
         assertThat(brood.living()).isEmpty();
     }

@@ -10,7 +10,7 @@ import io.raftkv.api.ErrorCode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +36,12 @@ final class LockCommandTest {
     private Path home;
 
     private FakeLockAgents agents;
-    private Brood brood;
+    private ProcessTreeFixture brood;
 
     @BeforeEach
     void start() throws IOException {
         agents = new FakeLockAgents();
-        brood = new Brood(home);
+        brood = new ProcessTreeFixture(home);
     }
 
     @AfterEach
@@ -74,7 +74,7 @@ final class LockCommandTest {
 
     @Test
     void shouldTellWhoHasTheLockAndSinceWhen() {
-        Claim other = new Claim("locks/job", "ada@ops1 pid 4711", "backup.sh", Optional.empty());
+        HolderInfo other = new HolderInfo("locks/job", "ada@ops1 pid 4711", "backup.sh", Optional.empty());
         agents.holdByAnother(other.value(Instant.now().minus(Duration.ofDays(2))));
 
         CtlRun refused = lock("job", "--no-wait", "--", "true", "-o", "json");
@@ -117,7 +117,7 @@ final class LockCommandTest {
         agents.handOver("me: sh, since 2001-01-01T00:00:00Z");
 
         assertThat(run.get().status()).isZero();
-        assertThat(Claim.since(agents.lastValue()).orElseThrow()).isAfter("2020-01-01T00:00:00Z");
+        assertThat(HolderInfo.since(agents.lastValue()).orElseThrow()).isAfter("2020-01-01T00:00:00Z");
         assertThat(seen).hasContent(Long.toString(agents.revision()));
     }
 
@@ -234,7 +234,7 @@ final class LockCommandTest {
 
     private Future<CtlRun> inBackground(List<String> arguments) {
         FutureTask<CtlRun> run = new FutureTask<>(() -> lock(arguments.toArray(String[]::new)));
-        Daemon.start("lock", run);
+        DaemonThreads.start("lock", run);
         return run;
     }
 

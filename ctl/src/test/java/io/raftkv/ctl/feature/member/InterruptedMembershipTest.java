@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.journal.Procedure;
-import io.raftkv.ctl.testing.OperationLife;
+import io.raftkv.ctl.testing.OperationSimulation;
 import io.raftkv.ctl.testing.SimulatedCluster;
 import io.raftkv.ctl.testing.SimulatedData.Content;
 import io.raftkv.ctl.testing.SimulatedNode;
@@ -75,15 +75,16 @@ final class InterruptedMembershipTest {
 
     private final Set<String> configured = new HashSet<>();
 
-    private OperationLife life(long seed, List<JoiningNode> arrivals, List<LeavingNode> departures) throws IOException {
+    private OperationSimulation life(long seed, List<JoiningNode> arrivals, List<LeavingNode> departures)
+            throws IOException {
         configured.clear();
         Random random = new Random(seed);
         SimulatedCluster cluster = SimulatedCluster.calm(random.nextLong(), 3);
         MemberChange change = new MemberChange("prod", SimulatedCluster.ID, arrivals, departures, List.of());
-        return new OperationLife(
+        return new OperationSimulation(
                 random,
                 cluster,
-                new MemberSteps(
+                new MemberChangeSteps(
                                 Procedure.readParameters(Json.mapper().valueToTree(change), MemberChange.class),
                                 "9f2c",
                                 cluster,
@@ -91,7 +92,7 @@ final class InterruptedMembershipTest {
                         .ofChange());
     }
 
-    private static void requireVoter(OperationLife life, String id) {
+    private static void requireVoter(OperationSimulation life, String id) {
         SimulatedNode node = life.cluster.node(id);
         assertThat(node.isVoter()).as("%s votes", id).isTrue();
         assertThat(node.data.content()).isEqualTo(Content.JOINED);
@@ -101,7 +102,7 @@ final class InterruptedMembershipTest {
     @Test
     void shouldJoinANewMachineHoweverOftenItIsInterrupted() {
         Campaign.of("joins resumed", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(newcomer()), List.of());
+            OperationSimulation life = life(seed, List.of(newcomer()), List.of());
             life.cluster.keepTolerance();
             life.endAfterInterruptions();
             requireVoter(life, "new");
@@ -112,7 +113,7 @@ final class InterruptedMembershipTest {
     @Test
     void shouldLetANodeBeginAnewHoweverOftenItIsInterrupted() {
         Campaign.of("nodes that begin anew", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(comeback()), List.of());
+            OperationSimulation life = life(seed, List.of(comeback()), List.of());
             life.endAfterInterruptions();
             requireVoter(life, "node2");
             assertThat(life.cluster.node("node2").data.isAside())
@@ -125,7 +126,7 @@ final class InterruptedMembershipTest {
     @ValueSource(booleans = {true, false})
     void shouldWipeARemovedNodeHoweverOftenItIsInterrupted(boolean deletes) {
         Campaign.of("removals resumed", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(), List.of(departure(deletes)));
+            OperationSimulation life = life(seed, List.of(), List.of(departure(deletes)));
             life.endAfterInterruptions();
             SimulatedNode node = life.cluster.node("node2");
             assertThat(node.isMember() || node.isUp() || node.startsAtBoot()).isFalse();
@@ -138,7 +139,7 @@ final class InterruptedMembershipTest {
     @Test
     void shouldReplaceAMachineAndNeverTolerateFewerFailures() {
         Campaign.of("replacements", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(newcomer()), List.of(departure(false)));
+            OperationSimulation life = life(seed, List.of(newcomer()), List.of(departure(false)));
             life.cluster.keepTolerance();
             life.endAfterInterruptions();
             requireVoter(life, "new");
@@ -149,7 +150,7 @@ final class InterruptedMembershipTest {
     @Test
     void shouldLeaveNothingOfAJoinThatIsAborted() {
         Campaign.of("joins aborted", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(newcomer()), List.of());
+            OperationSimulation life = life(seed, List.of(newcomer()), List.of());
             if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
                 return; // was over before anything cut it short
             }
@@ -164,7 +165,7 @@ final class InterruptedMembershipTest {
     @Test
     void shouldGiveANodeItsDataBackWhileItIsStillAMember() {
         Campaign.of("nodes that keep their old life", 300, 30_000).forEachSeed(seed -> {
-            OperationLife life = life(seed, List.of(comeback()), List.of());
+            OperationSimulation life = life(seed, List.of(comeback()), List.of());
             if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
                 return; // was over, or too far, before anything cut it short
             }

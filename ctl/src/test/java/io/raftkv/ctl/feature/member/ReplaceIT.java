@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.LocalDisk;
 import java.nio.file.Path;
 import java.util.Random;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The founder of a cluster loses its disk, and raftkvctl is killed while it helps: the hardest node to bring back. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class ReplaceIT {
     /** Until the node is out of the cluster and about to come back: begun, and two steps with two records each. */
     private static final int RECORDS_MAX = 6;
@@ -24,7 +24,7 @@ final class ReplaceIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
 
     @AfterEach
     void stopPlayground() {
@@ -35,7 +35,7 @@ final class ReplaceIT {
     @Tag("smoke")
     void shouldBringTheFounderBackThatLostItsDisk() throws Exception {
         Random random = new Random(Campaign.of("founder replaced", 1, 1).firstSeed());
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         program.succeed("playground", "start");
         program.succeed("kv", "put", "before", "1", "--context", "playground");
         program.succeed("playground", "kill", "node1");

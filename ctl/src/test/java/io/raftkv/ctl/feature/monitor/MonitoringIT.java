@@ -9,8 +9,8 @@ import io.raftkv.ctl.base.client.PrometheusClient;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
 import io.raftkv.ctl.testing.SmallDisk;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus watches a real cluster with the files that {@code monitor generate} writes. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class MonitoringIT {
     private static final Path MONITORING =
             Path.of("../packaging/monitoring").toAbsolutePath().normalize();

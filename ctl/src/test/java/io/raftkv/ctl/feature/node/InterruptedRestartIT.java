@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
-import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * restarted once and serves; aborted, every node serves. Nothing that was acknowledged is lost, and the client never
  * waits for long.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class InterruptedRestartIT {
     private static final int STRIDE_MAX = 2;
     private static final int ABORT_STRIDE_MAX = 4;
@@ -49,14 +49,14 @@ final class InterruptedRestartIT {
     private Path home;
 
     private Random random;
-    private MortalProgram program;
+    private KillableCtl program;
 
     @BeforeEach
     void startPlayground() {
         long seed = Campaign.of("restart killed", 1, 1).firstSeed();
         System.out.println("restart to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         program.succeed("playground", "start", "--nodes", "3");
     }
 
@@ -69,7 +69,7 @@ final class InterruptedRestartIT {
     void shouldRestartEachNodeOnceWhenItIsKilledAndResumed() throws Exception {
         Map<String, Long> before = bootCounts();
         int kills = 0;
-        try (SteadyWriter writer = SteadyWriter.start(urls())) {
+        try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
             Process process = program.start(RESTART);
             String id = program.awaitOperation(process);
             int records = 0;
@@ -79,7 +79,7 @@ final class InterruptedRestartIT {
                 process = program.start("op", "resume", id);
                 records++; // that of the resumption
             }
-            process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+            process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
             if (!program.stateOf(id).equals("done")) {
                 program.succeed("op", "resume", id);
             }
@@ -100,7 +100,7 @@ final class InterruptedRestartIT {
     @Test
     void shouldLeaveEveryNodeServingWhenItIsKilledAndAborted() throws Exception {
         int aborted = 0;
-        try (SteadyWriter writer = SteadyWriter.start(urls())) {
+        try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
             for (int kill = stride(ABORT_STRIDE_MAX);
                     aborted < Campaign.scaled(ABORTS, Integer.MAX_VALUE);
                     kill += stride(ABORT_STRIDE_MAX)) {
@@ -108,14 +108,14 @@ final class InterruptedRestartIT {
                 Process process = program.start(RESTART);
                 String id = program.awaitOperation(process);
                 if (!program.killAfterRecords(process, id, kill)) {
-                    process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+                    process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
                     break;
                 }
                 Process abort = program.start("op", "abort", id, "--yes");
                 if (aborted % 2 == 0) { // the abort, too, is killed on its way, and repeated
                     program.killAfterRecords(abort, id, program.recordsOf(id) + 1 + random.nextInt(3));
                 }
-                abort.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+                abort.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
                 program.succeed("op", "abort", id, "--yes");
 
                 assertThat(program.stateOf(id)).isEqualTo("aborted");
@@ -141,7 +141,7 @@ final class InterruptedRestartIT {
             program.succeed("leader", "transfer", "--to", "node1", "--context", "playground");
         }
         Map<String, Long> before = bootCounts();
-        try (SteadyWriter writer = SteadyWriter.start(urls())) {
+        try (ContinuousWriter writer = ContinuousWriter.start(urls())) {
             Files.writeString(config, good + "\nno_such_section:\n  x: 1\n");
 
             CtlRun run = program.ctl("node", "restart", "node2", "--context", "playground", "--yes");
@@ -169,7 +169,7 @@ final class InterruptedRestartIT {
         return Campaign.scaled(1 + random.nextInt(most), 1);
     }
 
-    private void requireServingAndNothingLost(SteadyWriter writer) throws Exception {
+    private void requireServingAndNothingLost(ContinuousWriter writer) throws Exception {
         program.succeed("wait", "--for=healthy", "--context", "playground");
         for (JsonNode node : status().path("nodes")) {
             assertThat(node.path("state").asText()).as(node.toString()).isEqualTo("up");
@@ -186,7 +186,7 @@ final class InterruptedRestartIT {
     }
 
     /** The list is of one moment, and the writer goes on: only what is not younger than its last key must be in it. */
-    private static List<String> writtenBefore(SteadyWriter writer, List<String> there) {
+    private static List<String> writtenBefore(ContinuousWriter writer, List<String> there) {
         return there.isEmpty()
                 ? List.of()
                 : List.copyOf(writer.acknowledged().headSet(there.get(there.size() - 1), true));

@@ -8,7 +8,7 @@ import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.GatedProxy;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two operators on one real cluster, each with a real raftkvctl: one works, the other is told who does. Every test
  * leaves the cluster as the next one needs it, three voters and no lease.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class ConflictingOperationsIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();

@@ -11,10 +11,10 @@ import io.raftkv.ctl.base.journal.JournalRetention;
 import io.raftkv.ctl.base.journal.LockedOperation;
 import io.raftkv.ctl.base.journal.OperationOutcome;
 import io.raftkv.ctl.base.journal.OperationStore;
-import io.raftkv.ctl.base.journal.Operator;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
 import io.raftkv.ctl.base.journal.Procedure;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.NamedStep;
+import io.raftkv.ctl.testing.NoOpStep;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operations of a kind that this version does not know: it can show them, and end them as they stand. */
 final class OpCommandTest {
-    private static final Operator EVA = new Operator("eva", null, "ops1", "192.0.2.7");
+    private static final OperatorIdentity EVA = new OperatorIdentity("eva", null, "ops1", "192.0.2.7");
     private static final String ID = "9f2c";
 
     @TempDir
@@ -63,7 +63,7 @@ final class OpCommandTest {
                 "context prod " + id,
                 Optional.of("7f3a"),
                 Json.mapper().createObjectNode(),
-                List.of(new NamedStep("install on node2"), new NamedStep("restart node2")),
+                List.of(new NoOpStep("install on node2"), new NoOpStep("restart node2")),
                 List.of());
         return store.begin(procedure, id, context, EVA, "raftkvctl 1.9.0");
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code data} on what a real agent wrote: refused while it runs, then all of it, then what damage leaves of it. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class DataIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();

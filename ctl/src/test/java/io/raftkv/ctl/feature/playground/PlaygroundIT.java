@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.released.ReleasedAgent;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A playground of the real agents that the build made. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class PlaygroundIT {
     private static final Path AGENT =
             Path.of("../agent/target/dist/bin/raftkv-agent").toAbsolutePath();
@@ -85,7 +85,7 @@ final class PlaygroundIT {
                             .getBytes(StandardCharsets.US_ASCII));
             assertThat(page.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 403");
         }
-        PlaygroundSoftware software = new PlaygroundSoftware(playground, node);
+        PlaygroundAgentInstallation software = new PlaygroundAgentInstallation(playground, node);
         String old = ReleasedAgent.V1_0_0.program().toString();
 
         assertThat(software.examine(old).problems()).isEmpty();

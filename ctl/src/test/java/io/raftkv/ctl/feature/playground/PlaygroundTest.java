@@ -203,7 +203,7 @@ final class PlaygroundTest {
             cluster.node(1).replaying(1, 2);
             cluster.node(1).degrade("superseded: the cluster is in epoch 9. To let it in again: read a page");
             int port = URI.create(cluster.node(1).url()).getPort();
-            Readiness readiness = new Readiness(playground, Duration.ofSeconds(30));
+            ReadinessWaiter readiness = new ReadinessWaiter(playground, Duration.ofSeconds(30));
 
             assertThatThrownBy(() -> readiness.await(new PlaygroundNode("node1", port, 1)))
                     .isInstanceOfSatisfying(

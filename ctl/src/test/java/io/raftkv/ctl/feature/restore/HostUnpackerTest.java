@@ -10,7 +10,7 @@ import io.raftkv.backup.RestoreTarget;
 import io.raftkv.ctl.base.context.NodeEntry;
 import io.raftkv.ctl.base.host.Host;
 import io.raftkv.ctl.base.host.Hosts;
-import io.raftkv.ctl.base.host.OfflineAgent;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
 import io.raftkv.ctl.base.journal.ProgressListener;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.disk.LocalDisk;
@@ -53,7 +53,7 @@ final class HostUnpackerTest {
 
         try (Hosts hosts = new Hosts(Map.of(), node -> Optional.empty())) {
             Host host = hosts.host(NodeEntry.local("node1", "http://localhost:1", data));
-            OfflineAgent agent = new OfflineAgent(host, program.toString(), false);
+            OfflineAgentRunner agent = new OfflineAgentRunner(host, program.toString(), false);
             new HostUnpacker(host, agent, Optional.of(point), Optional.empty())
                     .unpack(parameters, staging.resolve("data"), ProgressListener.NONE);
         }

@@ -9,8 +9,8 @@ import io.raftkv.backup.BackupSource;
 import io.raftkv.backup.BackupStart;
 import io.raftkv.backup.BackupVerifier;
 import io.raftkv.backup.BackupWriter;
-import io.raftkv.backup.HostileArchives;
-import io.raftkv.backup.HostileArchives.Harm;
+import io.raftkv.backup.MaliciousArchives;
+import io.raftkv.backup.MaliciousArchives.Harm;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
@@ -43,9 +43,9 @@ final class HostileArchiveIT {
 
     private Path hostile;
     private Path data;
-    private HostileArchives archives;
+    private MaliciousArchives archives;
     /** Of archives that hold nothing but the log after another one. */
-    private HostileArchives continuations;
+    private MaliciousArchives continuations;
 
     @BeforeEach
     void makeHonestArchive() throws IOException {
@@ -58,7 +58,7 @@ final class HostileArchiveIT {
         Files.writeString(data.resolve("snapshots/precious"), "of the node");
         new BackupWriter(new LocalDisk(), Clock.systemUTC())
                 .write(DataDirectoryFixture.source(node, 60, 400), honest, BackupProgress.NONE);
-        archives = new HostileArchives(honest);
+        archives = new MaliciousArchives(honest);
         BackupManifest before = new BackupVerifier(new LocalDisk())
                 .verify(honest, BackupProgress.NONE)
                 .manifest()
@@ -72,7 +72,7 @@ final class HostileArchiveIT {
                 DataDirectoryFixture.source(node, 60, 700).end(),
                 "node1 test");
         new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(more, continued, BackupProgress.NONE);
-        continuations = new HostileArchives(continued);
+        continuations = new MaliciousArchives(continued);
     }
 
     @Test

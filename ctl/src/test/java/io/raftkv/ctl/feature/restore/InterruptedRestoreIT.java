@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkv.api.ExitCode;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.testing.Await;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
-import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.ctl.testing.ContinuousWriter;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * them in the default build: resumed it ends as one that was let be, also when agents were killed and a client never
  * stops writing; aborted the cluster is as it was.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class InterruptedRestoreIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int WRITES = Campaign.scaled(15, 50);
@@ -37,12 +37,12 @@ final class InterruptedRestoreIT {
 
     private Path archive;
     private Random random;
-    private MortalProgram program;
+    private KillableCtl program;
 
     private void backUp(int nodes, long seed) {
         System.out.println("restore to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         archive = home.resolve("before.tar.gz");
         program.succeed("playground", "start", "--nodes", Integer.toString(nodes));
         program.succeed("kv", "put", "backed-up", "1", "--context", "playground");
@@ -60,8 +60,8 @@ final class InterruptedRestoreIT {
         int nodes = Campaign.scaled(2, 3);
         backUp(nodes, seed());
         List<String> agents = List.copyOf(program.agents().keySet());
-        try (SteadyWriter writer =
-                SteadyWriter.start(List.copyOf(program.agents().values()))) {
+        try (ContinuousWriter writer =
+                ContinuousWriter.start(List.copyOf(program.agents().values()))) {
             Await.that("writes", SOON, () -> writer.acknowledged().size() > WRITES);
             TreeSet<String> lost = writer.acknowledged();
             restoreThroughKills(nodes, agents);
@@ -103,7 +103,7 @@ final class InterruptedRestoreIT {
             records++; // that of the resumption
         }
 
-        assertThat(process.exitValue()).as(program.said()).isIn(0, MortalProgram.KILLED);
+        assertThat(process.exitValue()).as(program.said()).isIn(0, KillableCtl.KILLED);
         assertThat(program.stateOf(id)).isEqualTo("done");
         assertThat(keys()).containsExactly("backed-up");
         assertThat(besideTheData("backup.")).hasSize(nodes);
@@ -129,7 +129,7 @@ final class InterruptedRestoreIT {
             if (kill % 2 == 0) { // the abort, too, is killed on its way, and repeated
                 program.killAfterRecords(abort, id, program.recordsOf(id) + 1 + kill % 3);
             }
-            abort.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+            abort.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
             program.succeed("op", "abort", id, "--yes");
 
             assertThat(program.stateOf(id)).isEqualTo("aborted");
@@ -155,7 +155,7 @@ final class InterruptedRestoreIT {
         String id = program.awaitOperation(process);
         program.awaitRecords(process, id, 12); // the second node is being started: everything has to be taken back
 
-        MortalProgram.signal("INT", process);
+        KillableCtl.signal("INT", process);
 
         assertThat(process.waitFor()).isEqualTo(130);
         assertThat(program.said()).contains("stopping after this step", "raftkvctl op resume " + id);

@@ -3,8 +3,8 @@ package io.raftkv.ctl.feature.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.Mount;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of a real cluster whose data directories are mount points, each killed once on its way. Needs root. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class MountedRestoreIT {
     private static final int NODES = 2;
 
@@ -28,7 +28,7 @@ final class MountedRestoreIT {
 
     private final List<Mount> mounts = new ArrayList<>();
     private Path archive;
-    private MortalProgram program;
+    private KillableCtl program;
     private Random random;
 
     @BeforeEach
@@ -36,7 +36,7 @@ final class MountedRestoreIT {
         long seed = Campaign.of("restore of volumes killed", 1, 1).firstSeed();
         System.out.println("restore of volumes to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         archive = home.resolve("before.tar.gz");
         program.succeed("playground", "start", "--nodes", Integer.toString(NODES));
         for (int node = 1; node <= NODES; node++) {

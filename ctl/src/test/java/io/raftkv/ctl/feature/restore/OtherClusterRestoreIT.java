@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
  * All machines of a cluster are lost, and the new ones have founded one of their own by the time its backup is
  * restored. The context still names the lost one.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class OtherClusterRestoreIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
 
     @AfterEach
     void stopPlayground() {
@@ -35,7 +35,7 @@ final class OtherClusterRestoreIT {
 
     @Test
     void shouldComeBackOnMachinesThatFoundedAnotherCluster() throws Exception {
-        program = new MortalProgram(home, new Random(1));
+        program = new KillableCtl(home, new Random(1));
         program.succeed("playground", "start", "--nodes", "2");
         program.succeed("kv", "put", "lost", "1", "--context", "playground");
         String archive = home.resolve("lost.tar.gz").toString();

@@ -8,11 +8,11 @@ import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.host.FreePorts;
 import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CheckpointingWriter;
+import io.raftkv.ctl.testing.CheckpointingWriter.Mark;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MarkedWriter;
-import io.raftkv.ctl.testing.MarkedWriter.Mark;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Backups of a cluster under load that continue each other, restored to random indexes and times. Each state is
  * compared with what the agent said of it when it was the present, and the last one, of the whole cluster, key by key.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class PointInTimeRestoreIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
     private String repository;
-    private MarkedWriter writer;
+    private CheckpointingWriter writer;
 
     @AfterEach
     void stopPlayground() {
@@ -49,12 +49,12 @@ final class PointInTimeRestoreIT {
     void shouldRestoreExactlyTheStateOfAnyInstant() throws Exception {
         Campaign campaign = Campaign.of("restored instants", 2, 50);
         Random random = new Random(campaign.firstSeed());
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         repository = home.resolve("repository").toString();
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("repo", "init", repository);
         String url = json("context", "show", "playground").findValue("http").asText();
-        try (MarkedWriter started = new MarkedWriter(url, campaign.firstSeed())) {
+        try (CheckpointingWriter started = new CheckpointingWriter(url, campaign.firstSeed())) {
             writer = started;
             writer.await(5);
             backUp(0);

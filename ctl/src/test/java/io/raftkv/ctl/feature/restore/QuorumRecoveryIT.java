@@ -11,10 +11,10 @@ import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
-import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * survivor, so none of it may be missing after the recovery, however often raftkvctl and the survivors are killed on
  * the way: behind a sample of the records of its journal in the default build, behind each under torture.
  */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class QuorumRecoveryIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final int NODES = 4;
@@ -53,7 +53,7 @@ final class QuorumRecoveryIT {
     private Path home;
 
     private Random random;
-    private MortalProgram program;
+    private KillableCtl program;
     private List<String> lost;
     private List<String> survivors;
 
@@ -66,14 +66,14 @@ final class QuorumRecoveryIT {
     void shouldKeepWhatWasAcknowledgedThroughKillsAndAborts() throws Exception {
         long seed = Campaign.of("quorum recovered", 1, 1).firstSeed();
         random = new Random(seed);
-        program = new MortalProgram(home, random);
+        program = new KillableCtl(home, random);
         program.succeed("playground", "start", "--nodes", Integer.toString(NODES));
         String cluster = status().path("cluster_id").asText();
         Map<String, String> urls = program.agents();
         draw(urls.keySet());
         System.out.println("recovery without " + lost + ", seed " + seed);
         Set<String> acknowledged;
-        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(urls.values()))) {
+        try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(urls.values()))) {
             Await.that("writes", SOON, () -> writer.acknowledged().size() > WRITES);
             program.succeed("playground", "kill", lost.get(0), lost.get(1));
             new LocalDisk().deleteTree(data(lost.get(1)));
@@ -155,7 +155,7 @@ final class QuorumRecoveryIT {
             program.killAnAgentPerhaps(survivors);
             process = program.start("op", "resume", id);
         }
-        assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(program.stateOf(id)).as(program.said()).isEqualTo("done");
         assertThat(program.succeed("op", "resume", id, "-o", "json").out()).contains("\"kind\" : \"Recovered\"");

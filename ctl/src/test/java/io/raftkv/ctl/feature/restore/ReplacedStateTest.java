@@ -6,8 +6,8 @@ import io.raftkv.command.Bytes;
 import io.raftkv.command.Command;
 import io.raftkv.command.CommandCodec;
 import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
 import io.raftkv.command.Mutation;
-import io.raftkv.command.Space;
 import io.raftkv.ctl.base.cluster.ClusterStatus;
 import io.raftkv.ctl.base.cluster.ClusterVerdict;
 import io.raftkv.ctl.feature.restore.ReplacedCluster.ReplacedState;
@@ -44,8 +44,8 @@ final class ReplacedStateTest {
         CommandGroup group = new CommandGroup(
                 1_700_000_000_000L,
                 List.of(
-                        new Command.Write(Space.DATA, List.of(), List.of(put, put)),
-                        new Command.Write(Space.SYSTEM, List.of(), List.of(put))));
+                        new Command.Write(KeyNamespace.DATA, List.of(), List.of(put, put)),
+                        new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(put))));
         Path directory = Files.createDirectory(home.resolve(name));
         WalOptions options = new WalOptions(4096, CLUSTER, epoch);
         try (Wal wal = WalRecovery.open(new LocalDisk(), directory, options, WalListener.NONE)

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
+import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
-import io.raftkv.ctl.testing.SteadyWriter;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,14 +25,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody deletes and damages some keys while others go on writing. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class RestoreKeysIT {
     @TempDir
     private Path home;
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private MortalProgram program;
+    private KillableCtl program;
 
     @AfterEach
     void stopPlayground() {
@@ -41,7 +41,7 @@ final class RestoreKeysIT {
 
     @Test
     void shouldBringKeysBackAndLeaveEverythingElseAlone() throws Exception {
-        program = new MortalProgram(home, new Random());
+        program = new KillableCtl(home, new Random());
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");
         program.succeed("repo", "init", home.resolve("repository").toString(), "--name", "main");
@@ -57,8 +57,8 @@ final class RestoreKeysIT {
         program.succeed("kv", "put", "app/changed", "now");
         program.succeed("kv", "put", "app/new", "now");
 
-        try (SteadyWriter writer =
-                SteadyWriter.start(List.copyOf(program.agents().values()))) {
+        try (ContinuousWriter writer =
+                ContinuousWriter.start(List.copyOf(program.agents().values()))) {
             CtlRun look = program.succeed("restore", "keys", "--prefix", "app/", "--to-time", then, "--dry-run");
             assertThat(look.out())
                     .contains("restore 2 deleted keys: app/gone, app/late é")
@@ -177,7 +177,7 @@ final class RestoreKeysIT {
     private String call(String method, String target) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(program.agents().get("node1") + target))
                 .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(MortalProgram.STEP_MAX)
+                .timeout(KillableCtl.STEP_MAX)
                 .build();
         HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);

@@ -9,7 +9,7 @@ import io.raftkv.ctl.base.client.WriteCondition;
 import io.raftkv.ctl.base.context.ClientTlsFiles;
 import io.raftkv.ctl.base.context.Context;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ final class CertificatesIT {
     private final ScheduledExecutorService writers = Executors.newScheduledThreadPool(2);
     private final List<String> acknowledged = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private MortalProgram program;
+    private KillableCtl program;
     private Path ca;
     private Path client;
 
@@ -56,7 +56,7 @@ final class CertificatesIT {
 
     @Test
     void shouldRenewCertificatesAndChangeTheAuthorityWhileClientsWrite() throws Exception {
-        program = new MortalProgram(home, new Random());
+        program = new KillableCtl(home, new Random());
         startWithTls();
         renew();
 

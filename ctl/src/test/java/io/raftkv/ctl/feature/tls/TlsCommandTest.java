@@ -14,10 +14,10 @@ import io.raftkv.ctl.base.output.Verbosity;
 import io.raftkv.ctl.cli.ExtensionRegistry;
 import io.raftkv.ctl.cli.GlobalOptions;
 import io.raftkv.ctl.cli.Invocation;
-import io.raftkv.ctl.service.credentials.Authority;
-import io.raftkv.ctl.service.credentials.DueCertificates;
-import io.raftkv.ctl.service.credentials.FirstCertificate;
-import io.raftkv.ctl.service.credentials.Succession;
+import io.raftkv.ctl.service.credentials.CaRotation;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.credentials.DueCertificateRenewal;
+import io.raftkv.ctl.service.credentials.JoiningNodeCertificate;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.FakeHosts;
 import io.raftkv.tls.CertificateNames;
@@ -187,21 +187,21 @@ final class TlsCommandTest {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
             ConfigFile ours = configuration(WITH_TLS);
-            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer))
+            assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer))
                     .isEmpty();
             succeed("tls add node1");
             for (String other : List.of("", WITH_TLS.replace("ca.pem", "company.pem"))) {
-                assertThat(FirstCertificate.of(invocation.certificates(), member, configuration(other), newcomer))
+                assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, configuration(other), newcomer))
                         .isEmpty();
             }
 
-            FirstCertificate.of(invocation.certificates(), member, ours, newcomer)
+            JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer)
                     .orElseThrow()
                     .put(ours, "# a mark");
 
             assertThat(CertificateNames.of(own("host2")).names()).contains("node2", "member.raftkv");
             assertThat(home.resolve("host2/tls/ca.pem")).hasSameTextualContentAs(ca.resolve("ca.pem"));
-            assertThat(FirstCertificate.of(invocation.certificates(), member, ours, newcomer))
+            assertThat(JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer))
                     .as("it has one now")
                     .isEmpty();
         }
@@ -236,7 +236,7 @@ final class TlsCommandTest {
         succeed("tls init --replace --yes");
 
         assertThat(authorities()).hasSize(2).endsWith(old);
-        assertThat(new Succession(ca).former()).containsExactly(old);
+        assertThat(new CaRotation(ca).former()).containsExactly(old);
         assertThat(List.of(mode(ca), mode(ca.resolve("ca.key")))).containsExactly("rwx------", "rw-------");
     }
 
@@ -245,10 +245,10 @@ final class TlsCommandTest {
         IssuedCertificate expired = TestAuthority.days(-9, -1).authority("CA of prod");
         IssuedCertificate first = authority().own();
         X509Certificate useless = TestAuthority.days(-9, -1).crossSigned(expired, first.certificate());
-        Authority.publish(ca.resolve("cross.pem"), List.of(useless));
+        CertificateAuthority.publish(ca.resolve("cross.pem"), List.of(useless));
         for (int change = 0; change < 2; change++) {
             beginChange();
-            new Succession(ca).end();
+            new CaRotation(ca).end();
         }
 
         succeed("tls add node1");
@@ -266,10 +266,10 @@ final class TlsCommandTest {
         beginChange();
         IssuedCertificate next = authority().own();
         Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
-        Authority.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
+        CertificateAuthority.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
         assertThat(authority().own()).isEqualTo(next);
 
-        new Succession(ca).takeBack();
+        new CaRotation(ca).takeBack();
 
         assertThat(authority().own()).isEqualTo(old);
         assertThat(authorities()).containsExactly(old.certificate());
@@ -286,7 +286,7 @@ final class TlsCommandTest {
         IssuedCertificate old = TestAuthority.days(-70, 30).node(authority().own(), "node1", List.of("kv.example.com"));
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
-            DueCertificates due = DueCertificates.of(
+            DueCertificateRenewal due = DueCertificateRenewal.of(
                     invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context());
             assertThat(due.addedTo(new Plan("", List.of(), List.of())).consequences())
                     .singleElement()
@@ -306,19 +306,19 @@ final class TlsCommandTest {
     }
 
     private void beginChange() throws IOException {
-        Authority old = authority();
+        CertificateAuthority old = authority();
         List<X509Certificate> former = List.of(old.own().certificate());
-        IssuedCertificate next = Authority.successor("prod", former);
-        new Succession(ca).begin(next, former, Optional.of(old.crossSigned(next.certificate())));
+        IssuedCertificate next = CertificateAuthority.successor("prod", former);
+        new CaRotation(ca).begin(next, former, Optional.of(old.crossSigned(next.certificate())));
     }
 
     private List<X509Certificate> authorities() throws IOException {
         return PemFiles.certificates(ca.resolve("ca.pem"));
     }
 
-    private Authority authority() {
+    private CertificateAuthority authority() {
         try (Invocation invocation = invocation()) {
-            return ContextAuthority.load(invocation);
+            return ContextCaLoader.load(invocation);
         }
     }
 

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.testing.ContinuousWriter;
 import io.raftkv.ctl.testing.CtlRun;
-import io.raftkv.ctl.testing.MortalProgram;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
-import io.raftkv.ctl.testing.SteadyWriter;
-import io.raftkv.it.clients.JudgedClients;
+import io.raftkv.ctl.testing.KillableCtl;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
+import io.raftkv.it.clients.VerifiedClients;
 import io.raftkv.it.cluster.Server;
 import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real agents of version 1.0.0 get this version and give it back, while a client writes. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class RollingUpgradeIT {
     private static final String OLD = "1.0.0";
     private static final int STRIDE_MAX = 3;
@@ -45,14 +45,14 @@ final class RollingUpgradeIT {
     private Path home;
 
     private Random random;
-    private MortalProgram program;
+    private KillableCtl program;
 
     @BeforeEach
     void startPlayground() {
         long seed = Campaign.of("upgrade killed", 1, 1).firstSeed();
         System.out.println("upgrade to be interrupted, seed " + seed);
         random = new Random(seed);
-        program = new MortalProgram(home, random, ReleasedAgent.V1_0_0.program());
+        program = new KillableCtl(home, random, ReleasedAgent.V1_0_0.program());
         program.succeed("playground", "start", "--nodes", "3");
     }
 
@@ -66,8 +66,9 @@ final class RollingUpgradeIT {
     @Test
     void shouldUpgradeAndGoBackWithoutAnErrorAtTheClient() throws Exception {
         Map<String, String> agents = program.agents();
-        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
-                JudgedClients clients = JudgedClients.start(servers(agents), JudgedClients.QUIET, random.nextLong())) {
+        try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
+                VerifiedClients clients =
+                        VerifiedClients.start(servers(agents), VerifiedClients.QUIET, random.nextLong())) {
             int kills = upgradeKilledAndResumed();
             assertThat(versions()).doesNotContain(OLD).hasSize(1);
             requireNothingLost(writer);
@@ -97,16 +98,17 @@ final class RollingUpgradeIT {
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
         // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
         int records = Math.max(2, 1 + random.nextInt(RECORDS_OF_AN_UPGRADE));
-        try (SteadyWriter writer = SteadyWriter.start(List.copyOf(agents.values()));
-                JudgedClients clients = JudgedClients.start(servers(agents), JudgedClients.QUIET, random.nextLong())) {
+        try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
+                VerifiedClients clients =
+                        VerifiedClients.start(servers(agents), VerifiedClients.QUIET, random.nextLong())) {
             clients.watch(() -> servers(agents), random.nextLong());
             clients.hold(() -> servers(agents), random.nextLong());
-            Process process = program.start(upgrade(MortalProgram.AGENT));
+            Process process = program.start(upgrade(KillableCtl.AGENT));
             String id = program.awaitOperation(process);
             program.awaitRecords(process, id, records);
             System.out.println(victim + " dies after record " + records);
             program.succeed("playground", "kill", victim);
-            process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+            process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
 
             program.ctl("playground", "start", victim); // the upgrade may have started it
             program.succeed("op", "resume", id);
@@ -122,7 +124,7 @@ final class RollingUpgradeIT {
 
     /** @return how often raftkvctl was killed on its way */
     private int upgradeKilledAndResumed() throws Exception {
-        Process process = program.start(upgrade(MortalProgram.AGENT));
+        Process process = program.start(upgrade(KillableCtl.AGENT));
         String id = program.awaitOperation(process);
         int kills = 0;
         int records = 0;
@@ -131,7 +133,7 @@ final class RollingUpgradeIT {
             records = program.recordsOf(id) + 1; // that of the resumption
             process = program.start("op", "resume", id);
         }
-        process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
+        process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS);
         // Also when it is done: a process killed right after that has left its lease.
         program.succeed("op", "resume", id);
         return kills;
@@ -140,7 +142,7 @@ final class RollingUpgradeIT {
     @Test
     void shouldGiveANodeItsProgramBackThatDoesNotDoWellWithTheNewOne() throws Exception {
         CtlRun plan = program.succeed(
-                "upgrade", "plan", "--package", MortalProgram.AGENT.toString(), "--context", "playground", "node2");
+                "upgrade", "plan", "--package", KillableCtl.AGENT.toString(), "--context", "playground", "node2");
         assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");
 
         CtlRun ended = program.ctl(upgrade(build("exit 1"), "node2"));
@@ -170,7 +172,7 @@ final class RollingUpgradeIT {
                 #!/bin/sh
                 case "$*" in *--formats* | *--validate*) ;; *) %s ;; esac
                 exec %s/bin/raftkv-agent "$@"
-                """.formatted(first, MortalProgram.AGENT));
+                """.formatted(first, KillableCtl.AGENT));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         return build;
     }
@@ -191,7 +193,7 @@ final class RollingUpgradeIT {
         return versions;
     }
 
-    private void requireNothingLost(SteadyWriter writer) {
+    private void requireNothingLost(ContinuousWriter writer) {
         TreeSet<String> promised = writer.acknowledged();
         Set<String> there =
                 new HashSet<>(program.succeed("kv", "list", "written/", "-o", "name", "--context", "playground")

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.api.ExitCode;
 import io.raftkv.api.Json;
 import io.raftkv.ctl.testing.Await;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.ProjectVersion;
 import io.raftkv.ctl.testing.RelabeledAgent;
-import io.raftkv.ctl.testing.SilentPlaygroundAgents;
+import io.raftkv.ctl.testing.UnresponsiveAgentDiagnostics;
 import io.raftkv.released.ReleasedAgent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades a secured cluster of three nodes while a job holds a lock. */
-@ExtendWith(SilentPlaygroundAgents.class)
+@ExtendWith(UnresponsiveAgentDiagnostics.class)
 final class SecuredUpgradeIT {
     @TempDir
     private Path home;
 
-    private MortalProgram program;
+    private KillableCtl program;
     private Process job;
     private long fencingToken;
 
@@ -47,7 +47,7 @@ final class SecuredUpgradeIT {
     @Tag("smoke")
     void shouldReportMixedVersionsUntilEveryNodeIsUpgraded() throws Exception {
         Path next = RelabeledAgent.create(home.resolve("next"), "99.0.0");
-        startClusterAndJob(MortalProgram.AGENT.resolve("bin/raftkv-agent"));
+        startClusterAndJob(KillableCtl.AGENT.resolve("bin/raftkv-agent"));
 
         program.succeed("upgrade", "run", "--package", next.toString(), "--no-backup", "--yes", "node2");
         assertThat(versions()).containsExactlyInAnyOrder(ProjectVersion.CURRENT, "99.0.0", ProjectVersion.CURRENT);
@@ -64,7 +64,7 @@ final class SecuredUpgradeIT {
     void shouldUpgradeTheLastReleaseAndRollBack() throws Exception {
         startClusterAndJob(ReleasedAgent.V1_1_0_WITH_SESSIONS.program());
 
-        program.succeed("upgrade", "run", "--package", MortalProgram.AGENT.toString(), "--no-backup", "--yes");
+        program.succeed("upgrade", "run", "--package", KillableCtl.AGENT.toString(), "--no-backup", "--yes");
         assertThat(versions()).containsOnly(ProjectVersion.CURRENT);
         program.succeed("kv", "put", "upgraded", "yes", "--ttl", "1h");
 
@@ -76,14 +76,12 @@ final class SecuredUpgradeIT {
 
     /** The job runs until its standard input is closed. */
     private void startClusterAndJob(Path agent) throws Exception {
-        program = new MortalProgram(home, new Random(0), agent);
+        program = new KillableCtl(home, new Random(0), agent);
         program.succeed("playground", "start", "--access", "closed");
         program.succeed("context", "use", "playground");
         job = program.start("lock", "job", "--", "sh", "-c", "touch started; cat");
         Await.that(
-                "the job starts",
-                MortalProgram.STEP_MAX,
-                () -> !job.isAlive() || Files.exists(home.resolve("started")));
+                "the job starts", KillableCtl.STEP_MAX, () -> !job.isAlive() || Files.exists(home.resolve("started")));
         assertThat(job.isAlive()).as(program.said()).isTrue();
         fencingToken = lockRevision();
     }
@@ -92,7 +90,7 @@ final class SecuredUpgradeIT {
         assertThat(lockRevision()).isPositive().isEqualTo(fencingToken);
         assertThat(program.ctl("lock", "job", "--no-wait", "--", "true").code()).isEqualTo(ExitCode.LOCKED);
         job.getOutputStream().close();
-        assertThat(job.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+        assertThat(job.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         assertThat(job.exitValue()).as(program.said()).isZero();
     }

@@ -7,7 +7,7 @@ import io.raftkv.api.ExitCode;
 import io.raftkv.backup.RestoreTarget;
 import io.raftkv.campaign.Campaign;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.service.repository.Prune.KeepDecisions;
+import io.raftkv.ctl.service.repository.BackupPruner.RetentionEvaluator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,9 +33,9 @@ final class BackupChainsTest {
     private static final long START = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final List<GeneratedHistory> histories = new ArrayList<>();
-    private List<CatalogueEntry> entries;
+    private List<CatalogEntry> entries;
     private BackupChains chains;
-    private final Map<String, List<CatalogueEntry>> ancestries = new HashMap<>();
+    private final Map<String, List<CatalogEntry>> ancestries = new HashMap<>();
 
     /** One cluster with restores in between, so that indexes repeat, and perhaps another one. */
     private void generate(Random random) {
@@ -61,13 +61,13 @@ final class BackupChainsTest {
         chains = BackupChains.of(entries);
     }
 
-    private Optional<CatalogueEntry> entry(String id) {
+    private Optional<CatalogEntry> entry(String id) {
         return entries.stream().filter(each -> each.id().equals(id)).findFirst();
     }
 
     /** Oldest first; empty when the beginning cannot be reached. */
-    private List<CatalogueEntry> ancestry(CatalogueEntry entry) {
-        List<CatalogueEntry> known = ancestries.get(entry.id());
+    private List<CatalogEntry> ancestry(CatalogEntry entry) {
+        List<CatalogEntry> known = ancestries.get(entry.id());
         if (known == null) {
             known = trace(entry);
             ancestries.put(entry.id(), known);
@@ -75,25 +75,25 @@ final class BackupChainsTest {
         return known;
     }
 
-    private List<CatalogueEntry> trace(CatalogueEntry entry) {
+    private List<CatalogEntry> trace(CatalogEntry entry) {
         if (entry.verification() != null) {
             return List.of();
         }
         if (entry.parent() == null) {
             return List.of(entry);
         }
-        List<CatalogueEntry> before = entry(entry.parent())
+        List<CatalogEntry> before = entry(entry.parent())
                 .filter(parent -> parent.last().equals(entry.snapshot()))
                 .map(this::ancestry)
                 .orElse(List.of());
-        List<CatalogueEntry> all = new ArrayList<>(before);
+        List<CatalogEntry> all = new ArrayList<>(before);
         all.add(entry);
         return before.isEmpty() ? List.of() : all;
     }
 
     /** The entry that a restore of this backup would end with; empty when it cannot know the target. */
-    private OptionalLong reached(CatalogueEntry end, RestoreTarget target) {
-        List<CatalogueEntry> all = ancestry(end);
+    private OptionalLong reached(CatalogEntry end, RestoreTarget target) {
+        List<CatalogEntry> all = ancestry(end);
         if (all.isEmpty()) {
             return OptionalLong.empty();
         }
@@ -116,29 +116,29 @@ final class BackupChainsTest {
         return OptionalLong.of(reached);
     }
 
-    private GeneratedHistory historyOf(CatalogueEntry entry) {
+    private GeneratedHistory historyOf(CatalogEntry entry) {
         return histories.stream()
                 .filter(each -> each.cluster.equals(entry.clusterId()) && each.epoch == entry.epoch())
                 .findFirst()
                 .orElseThrow();
     }
 
-    private List<GeneratedHistory> newestFirst(List<CatalogueEntry> among) {
+    private List<GeneratedHistory> newestFirst(List<CatalogEntry> among) {
         List<GeneratedHistory> order = new ArrayList<>(new HashSet<>(among.stream()
                 .filter(entry -> !ancestry(entry).isEmpty())
                 .map(this::historyOf)
                 .toList()));
         order.sort(Comparator.comparingLong(history -> -among.stream()
                 .filter(entry -> historyOf(entry) == history && !ancestry(entry).isEmpty())
-                .mapToLong(CatalogueEntry::createdMillis)
+                .mapToLong(CatalogEntry::createdMillis)
                 .max()
                 .orElseThrow()));
         return order;
     }
 
     private void requireRight(
-            List<CatalogueEntry> among, RestoreTarget target, java.util.function.Supplier<ChainSelection> asked) {
-        List<CatalogueEntry> holding =
+            List<CatalogEntry> among, RestoreTarget target, java.util.function.Supplier<ChainSelection> asked) {
+        List<CatalogEntry> holding =
                 among.stream().filter(each -> reached(each, target).isPresent()).toList();
         if (holding.isEmpty()) {
             assertThatThrownBy(asked::get).isInstanceOfSatisfying(PointNotCoveredException.class, refused -> {
@@ -148,7 +148,7 @@ final class BackupChainsTest {
             return;
         }
         ChainSelection choice = asked.get();
-        CatalogueEntry end = choice.chain().end();
+        CatalogEntry end = choice.chain().end();
         assertThat(choice.chain().archives()).isEqualTo(ancestry(end));
         GeneratedHistory newest = newestFirst(among).stream()
                 .filter(history -> holding.stream().anyMatch(each -> historyOf(each) == history))
@@ -158,7 +158,7 @@ final class BackupChainsTest {
         Set<GeneratedHistory> others =
                 new HashSet<>(holding.stream().map(this::historyOf).toList());
         assertThat(choice.others()).hasSize(others.size() - 1);
-        List<CatalogueEntry> same =
+        List<CatalogEntry> same =
                 holding.stream().filter(each -> historyOf(each) == newest).toList();
         long furthest = same.stream()
                 .mapToLong(each -> reached(each, target).orElseThrow())
@@ -174,7 +174,7 @@ final class BackupChainsTest {
                                 : 1);
     }
 
-    private void requireNearest(List<CatalogueEntry> among, RestoreTarget target, PointNotCoveredException refused) {
+    private void requireNearest(List<CatalogEntry> among, RestoreTarget target, PointNotCoveredException refused) {
         boolean time = target instanceof RestoreTarget.AtTime;
         long wanted = time
                 ? ((RestoreTarget.AtTime) target).wanted().toEpochMilli()
@@ -184,8 +184,8 @@ final class BackupChainsTest {
         OptionalLong after = OptionalLong.empty();
         for (GeneratedHistory history : newestFirst(among)) {
             TreeSet<Long> known = new TreeSet<>();
-            for (CatalogueEntry end : among) {
-                List<CatalogueEntry> all = historyOf(end) == history ? ancestry(end) : List.of();
+            for (CatalogEntry end : among) {
+                List<CatalogEntry> all = historyOf(end) == history ? ancestry(end) : List.of();
                 if (!all.isEmpty() && time) {
                     known.add(end.lastStampMillis());
                     known.add(
@@ -232,8 +232,8 @@ final class BackupChainsTest {
                 RestoreTarget target = target(random);
                 requireRight(entries, target, () -> chains.choose(target, "here"));
                 if (!entries.isEmpty()) {
-                    CatalogueEntry named = entries.get(random.nextInt(entries.size()));
-                    List<CatalogueEntry> related = entries.stream()
+                    CatalogEntry named = entries.get(random.nextInt(entries.size()));
+                    List<CatalogEntry> related = entries.stream()
                             .filter(each -> ancestry(each).contains(named)
                                     || ancestry(named).contains(each))
                             .toList();
@@ -247,16 +247,15 @@ final class BackupChainsTest {
     void shouldKnowWhatCanBeRestoredAndWhyNot() {
         Campaign.of("whole and broken chains", 300, 20_000).forEachSeed(seed -> {
             generate(new Random(seed));
-            for (CatalogueEntry each : entries) {
+            for (CatalogEntry each : entries) {
                 assertThat(chains.chain(each.id()).map(BackupChain::archives).orElse(List.of()))
                         .isEqualTo(ancestry(each));
                 assertThat(chains.flaw(each.id()).isPresent())
                         .isEqualTo(ancestry(each).isEmpty());
             }
-            Optional<CatalogueEntry> newest = entries.stream()
+            Optional<CatalogEntry> newest = entries.stream()
                     .filter(each -> !ancestry(each).isEmpty())
-                    .max(Comparator.comparingLong(CatalogueEntry::createdMillis)
-                            .thenComparing(CatalogueEntry::backupId));
+                    .max(Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId));
             assertThat(chains.newest().map(BackupChain::end)).isEqualTo(newest);
         });
     }
@@ -264,12 +263,13 @@ final class BackupChainsTest {
     /** The clock of the node that a backup came from ran ahead: that must not make it the latest for a day. */
     @Test
     void shouldCallNewestWhatReachesFurthest() {
-        CatalogueEntry ahead = Entries.reaching(20, Instant.ofEpochMilli(START).plus(Duration.ofDays(1)));
-        CatalogueEntry newest = Entries.reaching(30, Instant.ofEpochMilli(START));
-        List<CatalogueEntry> both = List.of(newest, ahead);
+        CatalogEntry ahead =
+                CatalogEntryFixtures.reaching(20, Instant.ofEpochMilli(START).plus(Duration.ofDays(1)));
+        CatalogEntry newest = CatalogEntryFixtures.reaching(30, Instant.ofEpochMilli(START));
+        List<CatalogEntry> both = List.of(newest, ahead);
 
         assertThat(BackupChains.of(both).newest().map(BackupChain::end)).contains(newest);
-        assertThat(KeepDecisions.of(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
+        assertThat(RetentionEvaluator.of(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
                 .filteredOn(RetentionDecision::kept)
                 .extracting(RetentionDecision::entry)
                 .containsExactly(newest);
@@ -277,7 +277,7 @@ final class BackupChainsTest {
 
     @Test
     void shouldNameTheNearestPointsAsIndexAndTime() {
-        CatalogueEntry only = Entries.verified(Instant.ofEpochMilli(START), null);
+        CatalogEntry only = CatalogEntryFixtures.verified(Instant.ofEpochMilli(START), null);
         BackupChains one = BackupChains.of(List.of(only));
 
         assertThatThrownBy(() -> one.choose(new RestoreTarget.AtIndex(21), "/backup"))
@@ -298,9 +298,9 @@ final class BackupChainsTest {
     /** A machine whose clock was ahead for one night must not hide everything that came later. */
     @Test
     void shouldTakeForTheNewestWhatReachesFurthestNotWhatIsDatedLast() {
-        CatalogueEntry future = Entries.reaching(20, Instant.parse("2030-01-01T00:00:00Z"));
-        CatalogueEntry later = Entries.reaching(30, Instant.ofEpochMilli(START));
+        CatalogEntry future = CatalogEntryFixtures.reaching(20, Instant.parse("2030-01-01T00:00:00Z"));
+        CatalogEntry later = CatalogEntryFixtures.reaching(30, Instant.ofEpochMilli(START));
 
-        assertThat(CatalogueEntry.newest(List.of(later, future))).contains(later);
+        assertThat(CatalogEntry.newest(List.of(later, future))).contains(later);
     }
 }

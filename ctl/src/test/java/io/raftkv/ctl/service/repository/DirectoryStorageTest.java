@@ -3,7 +3,7 @@ package io.raftkv.ctl.service.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import io.raftkv.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -91,7 +91,7 @@ final class DirectoryStorageTest extends RepositoryContract {
 
         assertThatThrownBy(() -> publish(share("rwxr-xr-x", true, warnings), "refused.tar.gz"))
                 .isInstanceOfSatisfying(
-                        PlaceException.class,
+                        RemoteStorageException.class,
                         refusal -> assertThat(refusal.remedy().orElseThrow()).contains("file_mode=0600", "--encrypt"));
         publish(share("rwxr-xr-x", true, warnings), "secret.tar.gz.enc");
         publish(share("rwxr-xr-x", false, warnings), "pretended.tar.gz");

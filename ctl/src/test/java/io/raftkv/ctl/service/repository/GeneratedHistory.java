@@ -14,7 +14,7 @@ final class GeneratedHistory {
     /** Leader's time of each entry, the first one that of {@code firstIndex}; never falling, often the same. */
     final List<Long> stamps = new ArrayList<>();
 
-    final List<CatalogueEntry> backups = new ArrayList<>();
+    final List<CatalogEntry> backups = new ArrayList<>();
 
     private final Random random;
     private final long end;
@@ -62,7 +62,7 @@ final class GeneratedHistory {
             backups.add(entry(id, null, position(snapshot), snapshotStamp, last, stampOf(last), created));
             return;
         }
-        CatalogueEntry parent = backups.get(backups.size() - 1 - random.nextInt(Math.min(3, backups.size())));
+        CatalogEntry parent = backups.get(backups.size() - 1 - random.nextInt(Math.min(3, backups.size())));
         boolean astray = random.nextInt(20) == 0 && parent.last().index() > firstIndex;
         LogPosition follows = astray ? position(parent.last().index() - 1) : parent.last();
         backups.add(entry(id, parent.id(), follows, parent.lastStampMillis(), last, stamp, created));
@@ -72,11 +72,11 @@ final class GeneratedHistory {
         return new LogPosition(1 + index / 25, index);
     }
 
-    private CatalogueEntry entry(
+    private CatalogEntry entry(
             BackupId id, String parent, LogPosition follows, Long followsStamp, long last, long lastStamp, long now) {
         BackupCheckResult outcome =
                 random.nextInt(15) == 0 ? BackupCheckResult.bad(now, VerificationLevel.BYTES, "flipped") : null;
-        return new CatalogueEntry(
+        return new CatalogEntry(
                 id.value(),
                 id.archive(false),
                 4,

@@ -35,7 +35,7 @@ final class IncomingBackupTest {
 
     @Test
     void shouldClearAwayOnlyWhatNobodyIsMakingAnyMore() throws IOException {
-        Repository ofTheDead = Repository.open(new MortalStorage(storage, Integer.MAX_VALUE));
+        Repository ofTheDead = Repository.open(new CrashingStorage(storage, Integer.MAX_VALUE));
         BackupId dead;
         try (RepositoryLock lock = ofTheDead.lockShared("backup create", ignored -> {})) {
             dead = ofTheDead.begin(lock, BEGUN, false, Optional.empty()).id();

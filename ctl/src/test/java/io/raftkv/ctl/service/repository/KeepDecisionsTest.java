@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkv.campaign.Campaign;
-import io.raftkv.ctl.service.repository.Prune.KeepDecisions;
+import io.raftkv.ctl.service.repository.BackupPruner.RetentionEvaluator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -30,21 +30,21 @@ final class KeepDecisionsTest {
     void shouldDecideAsTheRulesSay() {
         Campaign.of("retention", 300, 20_000).forEachSeed(seed -> {
             Random random = new Random(seed);
-            List<CatalogueEntry> entries = catalogue(random);
+            List<CatalogEntry> entries = catalogue(random);
             BackupRetentionPolicy policy = policy(random);
             Set<String> continued = entries.isEmpty() || random.nextBoolean()
                     ? Set.of("b-20200101T000000Z")
                     : Set.of(entries.get(random.nextInt(entries.size())).id());
-            List<CatalogueEntry> shuffled = new ArrayList<>(entries);
+            List<CatalogEntry> shuffled = new ArrayList<>(entries);
             Collections.shuffle(shuffled, random);
 
             Map<String, String> held = continued.stream().collect(Collectors.toMap(id -> id, id -> "held"));
             int missingShare = random.nextInt(2) * 15;
-            List<CatalogueEntry> present = entries.stream()
+            List<CatalogEntry> present = entries.stream()
                     .filter(entry -> missingShare == 0 || random.nextInt(missingShare) > 0)
                     .toList();
 
-            List<RetentionDecision> decisions = KeepDecisions.of(shuffled, present, policy, held);
+            List<RetentionDecision> decisions = RetentionEvaluator.of(shuffled, present, policy, held);
 
             Set<String> kept = decisions.stream()
                     .filter(RetentionDecision::kept)
@@ -56,22 +56,23 @@ final class KeepDecisionsTest {
         });
     }
 
-    private static List<CatalogueEntry> catalogue(Random random) {
-        List<CatalogueEntry> entries = new ArrayList<>();
+    private static List<CatalogEntry> catalogue(Random random) {
+        List<CatalogEntry> entries = new ArrayList<>();
         Instant at = START;
         int count = random.nextInt(60);
         int badShare = random.nextInt(4);
         for (int i = 0; i < count; i++) {
             at = at.plus(Duration.ofMinutes(1 + (long) Math.pow(10, random.nextDouble() * 4.5)));
             String cluster = random.nextInt(5) == 0 ? "two" : "one";
-            List<CatalogueEntry> same = entries.stream()
+            List<CatalogEntry> same = entries.stream()
                     .filter(entry -> entry.clusterId().equals(cluster))
                     .toList();
             String parent = same.isEmpty() || random.nextBoolean()
                     ? null
                     : same.get(same.size() - 1 - random.nextInt(Math.min(3, same.size())))
                             .id();
-            entries.add(Entries.of(BackupId.of(at, 1), at, cluster, parent, outcome(random, badShare, at)));
+            entries.add(
+                    CatalogEntryFixtures.of(BackupId.of(at, 1), at, cluster, parent, outcome(random, badShare, at)));
         }
         return entries;
     }
@@ -93,25 +94,25 @@ final class KeepDecisionsTest {
     }
 
     private static Set<String> expected(
-            List<CatalogueEntry> entries,
-            List<CatalogueEntry> present,
+            List<CatalogEntry> entries,
+            List<CatalogEntry> present,
             BackupRetentionPolicy policy,
             Set<String> continued) {
         Set<String> kept = new HashSet<>();
         for (String cluster : List.of("one", "two")) {
-            List<CatalogueEntry> own = present.stream()
+            List<CatalogEntry> own = present.stream()
                     .filter(entry -> entry.clusterId().equals(cluster))
                     .toList();
-            List<CatalogueEntry> verified =
+            List<CatalogEntry> verified =
                     own.stream().filter(entry -> isVerified(entry, own)).toList();
             if (verified.isEmpty()) {
                 own.forEach(entry -> kept.add(entry.id()));
                 continue;
             }
             kept.add(verified.get(verified.size() - 1).id());
-            List<CatalogueEntry> usable =
+            List<CatalogEntry> usable =
                     own.stream().filter(entry -> isRestorable(entry, own)).toList();
-            kept.addAll(newestOf(usable, CatalogueEntry::createdMillis, policy.last()));
+            kept.addAll(newestOf(usable, CatalogEntry::createdMillis, policy.last()));
             kept.addAll(newestOf(usable, entry -> entry.createdMillis() / 3_600_000, policy.hourly()));
             kept.addAll(newestOf(usable, entry -> entry.createdMillis() / 86_400_000, policy.daily()));
             kept.addAll(newestOf(
@@ -129,7 +130,7 @@ final class KeepDecisionsTest {
         boolean grew = true;
         while (grew) {
             grew = false;
-            for (CatalogueEntry entry : entries) {
+            for (CatalogEntry entry : entries) {
                 if (entry.parent() != null && kept.contains(entry.id())) {
                     grew |= kept.add(entry.parent());
                 }
@@ -139,38 +140,38 @@ final class KeepDecisionsTest {
     }
 
     /** For its own archive, or for one that it continues. */
-    private static boolean waits(CatalogueEntry entry, List<CatalogueEntry> entries, List<CatalogueEntry> present) {
+    private static boolean waits(CatalogEntry entry, List<CatalogEntry> entries, List<CatalogEntry> present) {
         return !present.contains(entry)
                 || entries.stream().anyMatch(each -> each.id().equals(entry.parent()) && waits(each, entries, present));
     }
 
-    private static boolean isVerified(CatalogueEntry entry, List<CatalogueEntry> own) {
+    private static boolean isVerified(CatalogEntry entry, List<CatalogEntry> own) {
         return entry.verification() != null
                 && entry.verification().good()
                 && (entry.parent() == null
                         || own.stream().anyMatch(each -> each.id().equals(entry.parent()) && isVerified(each, own)));
     }
 
-    private static boolean isRestorable(CatalogueEntry entry, List<CatalogueEntry> own) {
+    private static boolean isRestorable(CatalogEntry entry, List<CatalogEntry> own) {
         boolean good = entry.verification() == null || entry.verification().good();
         return good
                 && (entry.parent() == null
                         || own.stream().anyMatch(each -> each.id().equals(entry.parent()) && isRestorable(each, own)));
     }
 
-    private static LocalDate date(CatalogueEntry entry) {
+    private static LocalDate date(CatalogEntry entry) {
         return Instant.ofEpochMilli(entry.createdMillis())
                 .atZone(ZoneOffset.UTC)
                 .toLocalDate();
     }
 
     /** The last of each group, of the {@code count} highest groups. */
-    private static Set<String> newestOf(List<CatalogueEntry> entries, Function<CatalogueEntry, Long> group, int count) {
+    private static Set<String> newestOf(List<CatalogEntry> entries, Function<CatalogEntry, Long> group, int count) {
         return entries.stream().collect(Collectors.groupingBy(group)).entrySet().stream()
                 .sorted((one, two) -> Long.compare(two.getKey(), one.getKey()))
                 .limit(count)
                 .map(each -> each.getValue().stream()
-                        .max(Comparator.comparingLong(CatalogueEntry::createdMillis))
+                        .max(Comparator.comparingLong(CatalogEntry::createdMillis))
                         .orElseThrow()
                         .id())
                 .collect(Collectors.toSet());
@@ -181,15 +182,15 @@ final class KeepDecisionsTest {
      */
     @Test
     void shouldKeepAnOlderBackupWhenTheDrillOfAParentFailed() {
-        CatalogueEntry older = Entries.verified(START, null);
-        CatalogueEntry failed = Entries.verified(START.plusSeconds(60), null)
+        CatalogEntry older = CatalogEntryFixtures.verified(START, null);
+        CatalogEntry failed = CatalogEntryFixtures.verified(START.plusSeconds(60), null)
                 .withDrill(
                         BackupCheckResult.bad(START.toEpochMilli(), VerificationLevel.RESTORED, "it has another hash"));
-        CatalogueEntry child = Entries.verified(START.plusSeconds(120), failed.id());
-        List<CatalogueEntry> entries = List.of(older, failed, child);
+        CatalogEntry child = CatalogEntryFixtures.verified(START.plusSeconds(120), failed.id());
+        List<CatalogEntry> entries = List.of(older, failed, child);
 
         List<RetentionDecision> decisions =
-                KeepDecisions.of(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
+                RetentionEvaluator.of(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
 
         assertThat(decisions)
                 .filteredOn(RetentionDecision::kept)

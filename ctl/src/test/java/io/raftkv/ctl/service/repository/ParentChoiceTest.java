@@ -18,22 +18,22 @@ final class ParentChoiceTest {
     private static final BackupChainLimit DAILY = new BackupChainLimit(Duration.ofDays(1));
 
     /** One full backup, and one every minute after it. */
-    private static List<CatalogueEntry> chain(int length) {
-        List<CatalogueEntry> chain = new ArrayList<>();
+    private static List<CatalogEntry> chain(int length) {
+        List<CatalogEntry> chain = new ArrayList<>();
         for (int i = 0; i < length; i++) {
             String parent = i == 0 ? null : chain.get(i - 1).id();
-            chain.add(Entries.verified(START.plus(Duration.ofMinutes(i)), parent));
+            chain.add(CatalogEntryFixtures.verified(START.plus(Duration.ofMinutes(i)), parent));
         }
         return chain;
     }
 
-    private static ParentBackupSelection choose(List<CatalogueEntry> entries, long epoch, Duration later) {
+    private static ParentBackupSelection choose(List<CatalogEntry> entries, long epoch, Duration later) {
         return ParentBackupSelection.of(entries, "one", epoch, DAILY, START.plus(later));
     }
 
     @Test
     void shouldContinueTheNewest() {
-        List<CatalogueEntry> chain = chain(3);
+        List<CatalogEntry> chain = chain(3);
 
         assertThat(choose(chain, 1, Duration.ofHours(23)).parent()).contains(chain.get(2));
     }
@@ -57,7 +57,7 @@ final class ParentChoiceTest {
     void shouldBeginAnewAfterATimeOfTheDayAlsoWhenItWasMissed() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         BackupChainLimit at = BackupChainLimit.fullAt(LocalTime.of(2, 30), berlin);
-        List<CatalogueEntry> chain = chain(2);
+        List<CatalogEntry> chain = chain(2);
 
         for (String still : List.of("2026-01-01T04:00", "2026-01-02T02:29")) {
             Instant now = LocalDateTime.parse(still).atZone(berlin).toInstant();

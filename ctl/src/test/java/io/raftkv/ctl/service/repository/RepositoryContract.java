@@ -73,7 +73,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     /** Writes a real archive, reads it back, and publishes it. */
-    private CatalogueEntry fill(IncomingBackup incoming) throws IOException {
+    private CatalogEntry fill(IncomingBackup incoming) throws IOException {
         synchronized (data) {
             if (!Files.exists(data.resolve("snapshots"))) {
                 DataDirectoryFixture.create(data, 60, 100);
@@ -87,7 +87,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
                 BEGUN);
     }
 
-    CatalogueEntry backUp(Repository repository, Instant begun) throws IOException {
+    CatalogEntry backUp(Repository repository, Instant begun) throws IOException {
         try (RepositoryLock lock = sharedLock(repository);
                 IncomingBackup incoming = repository.begin(lock, begun, false, Optional.empty())) {
             return fill(incoming);
@@ -96,19 +96,19 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
 
     /** An entry whose archive is one in name only, made at that hour. */
     private static String add(Repository repository, int hour, String parent) throws IOException {
-        CatalogueEntry entry = Entries.verified(BEGUN.plus(Duration.ofHours(hour)), parent);
+        CatalogEntry entry = CatalogEntryFixtures.verified(BEGUN.plus(Duration.ofHours(hour)), parent);
         add(repository.storage(), entry.archive(), bytes("four"));
         repository.put(entry);
         return entry.id();
     }
 
     private static List<String> ids(Repository repository) throws IOException {
-        return repository.catalogue().entries().stream().map(CatalogueEntry::id).toList();
+        return repository.catalogue().entries().stream().map(CatalogEntry::id).toList();
     }
 
     private static void prune(Repository repository) throws IOException {
         try (RepositoryLock lock = repository.lockAlone("backup prune", ignored -> {})) {
-            Prune prune = new Prune(repository, lock, Clock.systemUTC());
+            BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
             prune.carryOut(prune.decide(ONE, Set.of()), ignored -> {});
         }
     }
@@ -197,13 +197,13 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     void shouldTakeBackupsThatBeganInTheSameSecond() throws Exception {
         init();
         ExecutorService threads = Executors.newFixedThreadPool(2);
-        List<Future<CatalogueEntry>> made = new ArrayList<>();
+        List<Future<CatalogEntry>> made = new ArrayList<>();
         for (int maker = 0; maker < 2; maker++) {
             Repository own = another();
             made.add(threads.submit(() -> backUp(own, BEGUN)));
         }
         List<String> ids = new ArrayList<>();
-        for (Future<CatalogueEntry> each : made) {
+        for (Future<CatalogEntry> each : made) {
             ids.add(each.get().id());
         }
         threads.shutdown();
@@ -238,7 +238,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         boolean killed = true;
         for (int changes = 0; killed; changes++) {
             assertThat(changes).isLessThan(CHANGES_MAX);
-            MortalStorage mortal = new MortalStorage(user(), changes);
+            CrashingStorage mortal = new CrashingStorage(user(), changes);
             try {
                 backUp(Repository.open(mortal), BEGUN.plusSeconds(changes));
             } catch (IOException | CtlException e) {
@@ -253,7 +253,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             try (RepositoryLock lock = sharedLock(next)) {
                 next.sweep(lock);
                 RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
-                for (CatalogueEntry entry : next.catalogue().entries()) {
+                for (CatalogEntry entry : next.catalogue().entries()) {
                     proof.proveBytes(entry, BackupProgress.NONE);
                 }
             }
@@ -293,7 +293,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         assertThat(ids(next)).isNotEmpty();
         try (RepositoryLock lock = sharedLock(next)) {
             RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
-            for (CatalogueEntry entry : next.catalogue().entries()) {
+            for (CatalogEntry entry : next.catalogue().entries()) {
                 proof.proveBytes(entry, BackupProgress.NONE);
             }
         }
@@ -337,7 +337,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     @Test
     void shouldKeepAProvenArchiveWhoseEntryFindsNoRoom() throws Exception {
         init();
-        Repository full = Repository.open(new FullCatalogue(new MortalStorage(user(), Integer.MAX_VALUE)));
+        Repository full = Repository.open(new CatalogDiskFullStorage(new CrashingStorage(user(), Integer.MAX_VALUE)));
 
         assertThatThrownBy(() -> backUp(full, BEGUN)).isInstanceOfSatisfying(CtlException.class, failure -> {
             assertThat(failure.exitCode()).isEqualTo(ExitCode.PARTIAL);
@@ -364,7 +364,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             String first = add(repository, 0, null);
             add(repository, 1, first);
             String newest = add(repository, 50, null);
-            MortalStorage mortal = new MortalStorage(user(), changes);
+            CrashingStorage mortal = new CrashingStorage(user(), changes);
             try {
                 prune(Repository.open(mortal));
             } catch (IOException killedThere) {

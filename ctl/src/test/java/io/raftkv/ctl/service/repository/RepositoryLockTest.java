@@ -148,7 +148,7 @@ final class RepositoryLockTest {
     @Test
     void shouldGiveUpBeforeOthersMayTakeOver() throws Exception {
         RepositoryLockTiming times = new RepositoryLockTiming(Duration.ofMillis(400), Duration.ofMillis(100));
-        StoppedStorage stopped = new StoppedStorage(storage);
+        StallingStorage stopped = new StallingStorage(storage);
         try (RepositoryLock lock = Repository.open(stopped, times).lockShared("backup create", takenOver::add)) {
             lock.requireHeld();
             stopped.stop();

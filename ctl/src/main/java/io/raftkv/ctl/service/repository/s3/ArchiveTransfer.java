@@ -3,8 +3,8 @@ package io.raftkv.ctl.service.repository.s3;
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupProgress;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
-import io.raftkv.util.Daemon;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.util.DaemonThreads;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class ArchiveTransfer {
         this.bucket = bucket;
     }
 
-    private interface Work<T> {
+    private interface PartTask<T> {
         T part(int number, long offset, long bytes) throws IOException;
     }
 
@@ -82,9 +82,9 @@ final class ArchiveTransfer {
                 .build();
     }
 
-    private static <T> List<T> inParts(long sizeBytes, BackupProgress progress, Work<T> work) throws IOException {
+    private static <T> List<T> inParts(long sizeBytes, BackupProgress progress, PartTask<T> work) throws IOException {
         long partBytes = partBytes(sizeBytes);
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Daemon.named("archive-part"));
+        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, DaemonThreads.named("archive-part"));
         try {
             List<Future<T>> parts = new ArrayList<>();
             // An archive without any bytes has one part too.
@@ -212,7 +212,7 @@ final class ArchiveTransfer {
      * @throws IOException if there is none, or it was another one and is deleted again
      */
     void complete(PendingUpload upload, Path file) throws IOException {
-        Optional<PlaceException> refused = Optional.empty();
+        Optional<RemoteStorageException> refused = Optional.empty();
         try {
             bucket.ask(
                     S3Action.WRITE,
@@ -222,13 +222,13 @@ final class ArchiveTransfer {
                                     .uploadId(upload.id())
                                     .multipartUpload(parts -> parts.parts(upload.parts()))
                                     .overrideConfiguration(patience(COMPLETE_MAX))));
-        } catch (PlaceException e) {
+        } catch (RemoteStorageException e) {
             // It may have been done all the same, and only the answer got lost: what counts is what is there.
             refused = Optional.of(e);
         }
         Optional<S3Object> made = bucket.find(upload.key());
         if (made.isEmpty()) {
-            throw refused.orElseGet(() -> new PlaceException(
+            throw refused.orElseGet(() -> new RemoteStorageException(
                     ExitCode.FAILURE,
                     upload.key() + " was uploaded, but is missing from the bucket",
                     "run the command again",
@@ -241,7 +241,7 @@ final class ArchiveTransfer {
         }
         if (!same) {
             bucket.delete(upload.key());
-            throw new PlaceException(
+            throw new RemoteStorageException(
                     ExitCode.DAMAGED,
                     upload.key() + " does not match the uploaded data and has been deleted",
                     "run the command again; if the error persists, the object store is corrupting data",
@@ -309,7 +309,7 @@ final class ArchiveTransfer {
                                                     "the connection was lost while reading " + key, e);
                                         }
                                     }));
-        } catch (PlaceException e) {
+        } catch (RemoteStorageException e) {
             throw LocalFileException.in(e).orElse(e);
         }
     }
@@ -380,7 +380,7 @@ final class ArchiveTransfer {
                 FileInputStream whole = new FileInputStream(file.toFile());
                 open = whole;
                 whole.skipNBytes(offset);
-                return new Piece(whole, bytes);
+                return new LimitedInputStream(whole, bytes);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -403,11 +403,11 @@ final class ArchiveTransfer {
     }
 
     /** The next bytes of a stream, and then its end. */
-    private static final class Piece extends InputStream {
+    private static final class LimitedInputStream extends InputStream {
         private final InputStream input;
         private long left;
 
-        Piece(InputStream input, long bytes) {
+        LimitedInputStream(InputStream input, long bytes) {
             this.input = input;
             this.left = bytes;
         }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -35,7 +35,7 @@ final class Bucket {
 
     private final S3Client client;
     private final String name;
-    private final S3Problem problem;
+    private final S3ErrorTranslator problem;
     private final Optional<Instant> past;
     /** Ids of those that were current in the past, as far as a list was asked for them. */
     private final Map<String, String> versions = new ConcurrentHashMap<>();
@@ -44,7 +44,7 @@ final class Bucket {
         this.client = client;
         this.past = address.past();
         this.name = address.bucket();
-        this.problem = new S3Problem(client, address);
+        this.problem = new S3ErrorTranslator(client, address);
     }
 
     S3Client client() {
@@ -55,9 +55,9 @@ final class Bucket {
         return name;
     }
 
-    <T> T ask(S3Action access, Supplier<T> request) throws PlaceException {
+    <T> T ask(S3Action access, Supplier<T> request) throws RemoteStorageException {
         if (past.isPresent() && access.changes()) {
-            throw new PlaceException(
+            throw new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
                     "bucket " + name + " was opened as of " + past.get() + " and is therefore read-only",
                     "omit " + S3Address.AS_OF,

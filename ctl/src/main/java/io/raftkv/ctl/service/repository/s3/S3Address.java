@@ -1,7 +1,7 @@
 package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.api.ExitCode;
-import io.raftkv.config.Values;
+import io.raftkv.config.ValueParsers;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanTime;
@@ -82,7 +82,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
 
     private static String flag(String name, String value) {
         try {
-            return String.valueOf(Values.bool(value));
+            return String.valueOf(ValueParsers.bool(value));
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, name + ": " + e.getMessage(), null, e);
         }

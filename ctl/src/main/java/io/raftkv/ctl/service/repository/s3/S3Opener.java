@@ -1,16 +1,16 @@
 package io.raftkv.ctl.service.repository.s3;
 
 import io.raftkv.ctl.base.context.RepositoryAddress;
-import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.RemoteStorageFactory;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import java.util.Map;
 
-/** What {@link S3Loader} makes, by its name. */
+/** What {@link S3ClassLoader} makes, by its name. */
 public final class S3Opener implements RemoteStorageFactory {
     @Override
     public RepositoryStorage open(
-            RepositoryAddress address, Map<String, String> environment, String location, LocalCopies copies) {
+            RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
         return S3Storage.open(address, environment, location, copies);
     }
 }

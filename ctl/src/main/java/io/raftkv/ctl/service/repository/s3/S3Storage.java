@@ -3,8 +3,8 @@ package io.raftkv.ctl.service.repository.s3;
 import io.raftkv.api.ExitCode;
 import io.raftkv.ctl.base.context.RepositoryAddress;
 import io.raftkv.ctl.base.output.CtlException;
-import io.raftkv.ctl.base.output.PlaceException;
-import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.ObjectRetention;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
@@ -58,22 +58,22 @@ public final class S3Storage implements RepositoryStorage {
     private final String location;
     private final Bucket bucket;
     private final ArchiveTransfer transfer;
-    private final LocalCopies copies;
+    private final LocalArchiveCache copies;
     /** Keys of the files that were created here, by name. */
     private final Map<String, String> owned = new ConcurrentHashMap<>();
     /** Keys of the files that others created, as a list showed them last. */
     private final Map<String, String> seen = new ConcurrentHashMap<>();
 
     private final Map<String, PendingUpload> uploads = new ConcurrentHashMap<>();
-    private final SmallObjects small;
+    private final SmallObjectCache small;
 
-    S3Storage(S3Client client, S3Address address, String location, LocalCopies copies) {
+    S3Storage(S3Client client, S3Address address, String location, LocalArchiveCache copies) {
         this.address = address;
         this.location = location;
         this.bucket = new Bucket(client, address);
         this.transfer = new ArchiveTransfer(bucket);
         this.copies = copies;
-        this.small = new SmallObjects(bucket);
+        this.small = new SmallObjectCache(bucket);
     }
 
     /**
@@ -84,9 +84,9 @@ public final class S3Storage implements RepositoryStorage {
      * @throws CtlException if the address or the settings of AWS cannot be used
      */
     public static S3Storage open(
-            RepositoryAddress address, Map<String, String> environment, String location, LocalCopies copies) {
+            RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
         S3Address parsed = S3Address.of(address);
-        return new S3Storage(S3Connection.open(parsed, environment), parsed, location, copies);
+        return new S3Storage(S3ClientFactory.open(parsed, environment), parsed, location, copies);
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class S3Storage implements RepositoryStorage {
 
     @Override
     public Optional<ObjectRetention> retention() {
-        return Optional.of(new ObjectLock(bucket, this::key));
+        return Optional.of(new ObjectLockRetention(bucket, this::key));
     }
 
     private String key(String name) {
@@ -109,13 +109,13 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     /** What a directory holds, each object told apart by its name. */
-    private final class Directory {
+    private final class DirectoryListing {
         private final String name;
         private final List<S3Object> files = new ArrayList<>();
         private final List<S3Object> signs = new ArrayList<>();
         private final List<String> folders;
 
-        Directory(String directory) throws IOException {
+        DirectoryListing(String directory) throws IOException {
             this.name = directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
             BucketListing listing = bucket.list(key(name));
             this.folders = listing.folders();
@@ -182,7 +182,7 @@ public final class S3Storage implements RepositoryStorage {
 
     @Override
     public List<StorageItem> list(String directory) throws IOException {
-        Directory now = new Directory(directory);
+        DirectoryListing now = new DirectoryListing(directory);
         List<StorageItem> items = new ArrayList<>();
         for (S3Object file : now.files) {
             String name = now.fileName(file);
@@ -209,13 +209,13 @@ public final class S3Storage implements RepositoryStorage {
         if (content.isPresent()) {
             return content;
         }
-        List<S3Object> there = new Directory(Directory.of(name)).called(name);
+        List<S3Object> there = new DirectoryListing(DirectoryListing.of(name)).called(name);
         return there.isEmpty() ? Optional.empty() : bucket.read(there.get(0).key());
     }
 
     @Override
     public Map<String, byte[]> readAll(String directory, Predicate<String> wanted) throws IOException {
-        Directory now = new Directory(directory);
+        DirectoryListing now = new DirectoryListing(directory);
         return small.read(
                 now.files.stream()
                         .filter(file -> wanted.test(now.fileName(file)))
@@ -240,7 +240,7 @@ public final class S3Storage implements RepositoryStorage {
         for (int attempt = 1; attempt <= CLAIMS_MAX; attempt++) {
             bucket.put(claim, new byte[0]);
             try {
-                Directory now = new Directory(Directory.of(name));
+                DirectoryListing now = new DirectoryListing(DirectoryListing.of(name));
                 if (!now.called(name).isEmpty()) {
                     return false;
                 }
@@ -258,7 +258,7 @@ public final class S3Storage implements RepositoryStorage {
     /** Looks once more: whoever was stopped since the claim may find the name given to another one. */
     private boolean createAlone(String name, String key, byte[] content) throws IOException {
         bucket.put(key, content);
-        if (new Directory(Directory.of(name)).called(name).size() > 1) {
+        if (new DirectoryListing(DirectoryListing.of(name)).called(name).size() > 1) {
             bucket.delete(key);
             return false;
         }
@@ -283,11 +283,11 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
         String key = owned.get(name);
-        if (key == null || !new Directory(Directory.of(name)).has(key)) {
+        if (key == null || !new DirectoryListing(DirectoryListing.of(name)).has(key)) {
             return false;
         }
         bucket.put(key, content);
-        if (new Directory(Directory.of(name)).has(key)) {
+        if (new DirectoryListing(DirectoryListing.of(name)).has(key)) {
             return true;
         }
         bucket.delete(key);
@@ -305,7 +305,7 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     private boolean remove(String name, boolean revoked) throws IOException {
-        Directory now = new Directory(Directory.of(name));
+        DirectoryListing now = new DirectoryListing(DirectoryListing.of(name));
         List<String> keys =
                 new ArrayList<>(now.called(name).stream().map(S3Object::key).toList());
         now.signs.stream().map(S3Object::key).filter(key(name)::equals).forEach(keys::add);
@@ -352,7 +352,7 @@ public final class S3Storage implements RepositoryStorage {
             } else if (bucket.find(key(archive)).isEmpty()) {
                 transfer.abortAll(key(archive));
             }
-        } catch (PlaceException e) {
+        } catch (RemoteStorageException e) {
             if (e.exitCode() != ExitCode.NOT_WRITABLE) {
                 throw e;
             }

@@ -2,7 +2,7 @@ package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.ctl.base.host.HostException;
 import io.raftkv.ctl.base.host.HostProblem;
-import io.raftkv.ctl.base.output.PlaceException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
 import java.io.IOException;
 
 /** Nothing more comes over this connection; another one may work. */
@@ -21,8 +21,8 @@ final class SftpConnectionLostException extends IOException {
         return reason.problem() == HostProblem.HOST_UNREACHABLE;
     }
 
-    PlaceException forPeople() {
-        return new PlaceException(
+    RemoteStorageException forPeople() {
+        return new RemoteStorageException(
                 reason.exitCode(), reason.getMessage(), reason.remedy().orElse(null), reason);
     }
 }

@@ -11,7 +11,7 @@ final class SftpDownload extends SftpTransfer {
     private final String from;
     private final DownloadSink to;
 
-    private record Piece(PendingSftpRequest reply, long offset, int length) {}
+    private record PendingRead(PendingSftpRequest reply, long offset, int length) {}
 
     SftpDownload(String from, long sizeBytes, DownloadSink to, BackupProgress progress) {
         super(sizeBytes, progress);
@@ -20,16 +20,16 @@ final class SftpDownload extends SftpTransfer {
     }
 
     @Override
-    void run(SftpFiles files) throws IOException {
+    void run(SftpClient files) throws IOException {
         SftpHandle handle = files.openForReading(from);
         try {
             int block = files.blockBytes();
-            Deque<Piece> underWay = new ArrayDeque<>();
+            Deque<PendingRead> underWay = new ArrayDeque<>();
             long asked = doneBytes();
             while (doneBytes() < sizeBytes) {
                 while (asked < sizeBytes && underWay.size() < UNDER_WAY_BYTES_MAX / block) {
                     int length = (int) Math.min(block, sizeBytes - asked);
-                    underWay.add(new Piece(files.read(handle, asked, length), asked, length));
+                    underWay.add(new PendingRead(files.read(handle, asked, length), asked, length));
                     asked += length;
                 }
                 take(files, handle, underWay.remove());
@@ -40,8 +40,8 @@ final class SftpDownload extends SftpTransfer {
     }
 
     /** A server may bring less than it was asked for. */
-    private void take(SftpFiles files, SftpHandle handle, Piece piece) throws IOException {
-        ByteBuffer content = SftpFiles.content(piece.reply());
+    private void take(SftpClient files, SftpHandle handle, PendingRead piece) throws IOException {
+        ByteBuffer content = SftpClient.content(piece.reply());
         long offset = piece.offset();
         long end = offset + piece.length();
         while (offset < end) {
@@ -55,7 +55,7 @@ final class SftpDownload extends SftpTransfer {
             offset += length;
             arrived(length);
             if (offset < end) {
-                content = SftpFiles.content(files.read(handle, offset, (int) (end - offset)));
+                content = SftpClient.content(files.read(handle, offset, (int) (end - offset)));
             }
         }
     }

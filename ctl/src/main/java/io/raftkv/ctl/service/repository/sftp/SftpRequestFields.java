@@ -11,11 +11,11 @@ final class SftpRequestFields {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream data = new DataOutputStream(bytes);
 
-    private interface Part {
+    private interface FieldWriter {
         void write() throws IOException;
     }
 
-    private SftpRequestFields with(Part part) {
+    private SftpRequestFields with(FieldWriter part) {
         try {
             part.write();
             return this;

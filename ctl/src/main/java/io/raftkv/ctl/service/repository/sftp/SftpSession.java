@@ -6,7 +6,7 @@ import io.raftkv.ctl.base.host.HostProblem;
 import io.raftkv.ctl.base.host.SftpChannel;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanDuration;
-import io.raftkv.util.Daemon;
+import io.raftkv.util.DaemonThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -87,7 +87,7 @@ final class SftpSession implements AutoCloseable {
     }
 
     private static Thread daemon(Runnable task, String name) {
-        Thread thread = Daemon.of(name, task);
+        Thread thread = DaemonThreads.of(name, task);
         return thread;
     }
 

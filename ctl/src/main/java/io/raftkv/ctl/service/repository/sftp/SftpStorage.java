@@ -2,17 +2,17 @@ package io.raftkv.ctl.service.repository.sftp;
 
 import io.raftkv.api.ExitCode;
 import io.raftkv.backup.BackupProgress;
-import io.raftkv.ctl.base.host.FileServer;
 import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.SftpHost;
 import io.raftkv.ctl.base.output.CtlException;
 import io.raftkv.ctl.base.output.HumanSize;
 import io.raftkv.ctl.base.output.Output;
-import io.raftkv.ctl.base.output.PlaceException;
-import io.raftkv.ctl.base.output.Progress;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.service.repository.ArchivePermissions;
 import io.raftkv.ctl.service.repository.BackupId;
 import io.raftkv.ctl.service.repository.DirectoryStorage;
-import io.raftkv.ctl.service.repository.LocalCopies;
-import io.raftkv.ctl.service.repository.OpenArchive;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import io.raftkv.ctl.service.repository.StorageItem;
 import java.io.IOException;
@@ -53,17 +53,17 @@ public final class SftpStorage implements RepositoryStorage {
     private static final Duration DIGEST_MAX = Duration.ofMinutes(1);
     private static final long DIGEST_BYTES_PER_SECOND = 10 << 20;
 
-    private final SftpPlace place;
+    private final SftpLocation place;
     private final String shown;
-    private final FileServer server;
-    private final LocalCopies local;
+    private final SftpHost server;
+    private final LocalArchiveCache local;
     private final Output output;
     private final Set<String> made = new HashSet<>();
-    private SftpFiles files;
+    private SftpClient files;
     private boolean shell = true;
 
     /** @param shown its address for people, as a shell takes it */
-    public SftpStorage(SftpPlace place, String shown, FileServer server, LocalCopies local, Output output) {
+    public SftpStorage(SftpLocation place, String shown, SftpHost server, LocalArchiveCache local, Output output) {
         this.place = place;
         this.shown = shown;
         this.server = server;
@@ -72,15 +72,15 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     @FunctionalInterface
-    private interface Work<T> {
+    private interface RetryableOperation<T> {
         /** @param again whether an earlier attempt may have done it, and its answer was lost */
-        T run(SftpFiles files, boolean again) throws IOException;
+        T run(SftpClient files, boolean again) throws IOException;
     }
 
-    private synchronized SftpFiles connected() throws IOException {
+    private synchronized SftpClient connected() throws IOException {
         if (files == null || files.isLost()) {
             boolean first = files == null;
-            files = new SftpFiles(session());
+            files = new SftpClient(session());
             if (first && !files.canForce()) {
                 output.remark(place.address().key()
                         + ": this server does not support fsync; if it loses power, it may lose the last backup");
@@ -93,13 +93,13 @@ public final class SftpStorage implements RepositoryStorage {
         try {
             return SftpSession.open(server.connect(), place.address().key());
         } catch (HostException noSsh) {
-            throw new PlaceException(
+            throw new RemoteStorageException(
                     noSsh.exitCode(), noSsh.getMessage(), noSsh.remedy().orElse(null), noSsh);
         }
     }
 
     /** Does something that does no harm when it is done twice, over another connection if one breaks. */
-    private <T> T persistently(Work<T> work) throws IOException {
+    private <T> T persistently(RetryableOperation<T> work) throws IOException {
         try {
             return repeated(work);
         } catch (SftpConnectionLostException e) {
@@ -107,7 +107,7 @@ public final class SftpStorage implements RepositoryStorage {
         }
     }
 
-    private <T> T repeated(Work<T> work) throws IOException {
+    private <T> T repeated(RetryableOperation<T> work) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return work.run(connected(), attempt > 1);
@@ -171,10 +171,10 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** Why the server refused to write something. Most of them only say that it failed. */
-    private IOException explained(SftpFiles connected, String name, SftpException e) throws IOException {
+    private IOException explained(SftpClient connected, String name, SftpException e) throws IOException {
         String where = whereabouts(name);
         if (e.isDenied()) {
-            return new PlaceException(
+            return new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
                     where + ": this account does not have write permission",
                     "change the directory's owner or mode on the host, or use a directory that the account owns",
@@ -185,7 +185,7 @@ public final class SftpStorage implements RepositoryStorage {
         }
         Optional<SftpDiskSpace> space = connected.space(place.directory());
         if (space.isPresent() && space.get().readOnly()) {
-            return new PlaceException(
+            return new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
                     where + ": its file system is mounted read-only",
                     "check that host for disk errors",
@@ -193,8 +193,8 @@ public final class SftpStorage implements RepositoryStorage {
         }
         String free = "free up disk space on the server: raftkvctl backup prune --repo " + location();
         return space.isPresent() && space.get().freeBytes() < SMALL_BYTES_MAX
-                ? new PlaceException(ExitCode.NO_ROOM, where + ": the server's disk is full", free, e)
-                : new PlaceException(
+                ? new RemoteStorageException(ExitCode.NO_ROOM, where + ": the server's disk is full", free, e)
+                : new RemoteStorageException(
                         ExitCode.NO_ROOM,
                         where + ": the write failed without a specific reason ('" + e.getMessage()
                                 + "'); the server has free disk space, so a quota was probably exceeded",
@@ -237,7 +237,7 @@ public final class SftpStorage implements RepositoryStorage {
 
     private IOException unreadable(String name, SftpException e) {
         return e.isDenied()
-                ? new PlaceException(
+                ? new RemoteStorageException(
                         ExitCode.ACCESS_DENIED,
                         whereabouts(name) + ": this account does not have read permission",
                         "log in as the owner of the repository: sftp://USER@HOST/PATH",
@@ -299,7 +299,7 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** Written as a whole: half a lock, left by a broken connection, would block everybody for five minutes. */
-    private static boolean claim(SftpFiles connected, String path, String whole, byte[] content) throws IOException {
+    private static boolean claim(SftpClient connected, String path, String whole, byte[] content) throws IOException {
         if (connected.canLink()) {
             try {
                 connected.link(whole, path);
@@ -322,7 +322,7 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** With all above it; each is made once only. */
-    private void makeDirectory(SftpFiles connected, String path) throws IOException {
+    private void makeDirectory(SftpClient connected, String path) throws IOException {
         synchronized (made) {
             if (made.contains(path)) {
                 return;
@@ -419,7 +419,7 @@ public final class SftpStorage implements RepositoryStorage {
             }
             Optional<SftpDiskSpace> space = connected.space(place.directory());
             if (space.isPresent() && space.get().freeBytes() < bytes) {
-                throw new PlaceException(
+                throw new RemoteStorageException(
                         ExitCode.NO_ROOM,
                         place.address().key() + " has "
                                 + HumanSize.of(space.get().freeBytes()) + " free, but " + archive + " needs "
@@ -435,7 +435,7 @@ public final class SftpStorage implements RepositoryStorage {
     private void requireSame(String archive, String sent, long bytes) throws IOException {
         Optional<String> there = Optional.empty();
         if (shell && bytes >= DIGEST_THERE_BYTES_MIN) {
-            try (Progress ignored = output.waiting("verify " + archive)) {
+            try (ProgressBar ignored = output.waiting("verify " + archive)) {
                 there = server.sha256(path(incoming(archive)), DIGEST_MAX.plusSeconds(bytes / DIGEST_BYTES_PER_SECOND));
             }
             shell = there.isPresent();
@@ -444,7 +444,7 @@ public final class SftpStorage implements RepositoryStorage {
             there = Optional.of(readBack(archive, bytes));
         }
         if (!there.get().equals(sent)) {
-            throw new PlaceException(
+            throw new RemoteStorageException(
                     ExitCode.DAMAGED,
                     whereabouts(incoming(archive)) + " does not match the uploaded data",
                     "check that host for disk errors, then run the command again",
@@ -453,7 +453,7 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private String readBack(String archive, long bytes) throws IOException {
-        try (Progress shown = output.progress("read back " + archive, bytes)) {
+        try (ProgressBar shown = output.progress("read back " + archive, bytes)) {
             BackupProgress progress = (done, total) -> shown.reach(done);
             SftpDownload back = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.NOWHERE, progress);
             move(back);
@@ -480,8 +480,9 @@ public final class SftpStorage implements RepositoryStorage {
                 }
                 connected.forceDirectory(place.directory());
                 connected.forceDirectory(parent(from));
-                if (!BackupId.isEncrypted(archive) && OpenArchive.is(mode(connected, to), mode(connected, path(".")))) {
-                    output.warn(OpenArchive.warning(whereabouts(archive)));
+                if (!BackupId.isEncrypted(archive)
+                        && ArchivePermissions.is(mode(connected, to), mode(connected, path(".")))) {
+                    output.warn(ArchivePermissions.warning(whereabouts(archive)));
                 }
                 return true;
             } catch (SftpException e) {
@@ -490,7 +491,7 @@ public final class SftpStorage implements RepositoryStorage {
         });
     }
 
-    private static int mode(SftpFiles connected, String path) throws IOException {
+    private static int mode(SftpClient connected, String path) throws IOException {
         return connected.attributes(path).map(SftpAttributes::mode).orElse(0);
     }
 

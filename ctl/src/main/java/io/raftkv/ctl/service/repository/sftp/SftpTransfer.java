@@ -27,7 +27,7 @@ abstract class SftpTransfer {
     }
 
     /** Moves what is left. */
-    abstract void run(SftpFiles files) throws IOException;
+    abstract void run(SftpClient files) throws IOException;
 
     long doneBytes() {
         return doneBytes;

@@ -18,7 +18,7 @@ final class SftpUpload extends SftpTransfer {
     private final String to;
     private boolean begun;
 
-    private record Piece(PendingSftpRequest reply, int length) {}
+    private record PendingWrite(PendingSftpRequest reply, int length) {}
 
     SftpUpload(FileChannel from, String to, BackupProgress progress) throws IOException {
         super(from.size(), progress);
@@ -27,28 +27,28 @@ final class SftpUpload extends SftpTransfer {
     }
 
     @Override
-    void run(SftpFiles files) throws IOException {
+    void run(SftpClient files) throws IOException {
         SftpHandle handle = files.openForWriting(to, !begun);
         begun = true;
         byte[] block = new byte[files.blockBytes()];
-        Deque<Piece> underWay = new ArrayDeque<>();
+        Deque<PendingWrite> underWay = new ArrayDeque<>();
         long offset = doneBytes();
         long forced = offset;
         while (offset < sizeBytes) {
             int length = read(block, offset);
             digest(offset, block, 0, length);
-            underWay.add(new Piece(files.write(handle, offset, block, length), length));
+            underWay.add(new PendingWrite(files.write(handle, offset, block, length), length));
             offset += length;
             if (offset - forced >= UNFORCED_BYTES_MAX) {
-                underWay.add(new Piece(files.force(handle), 0));
+                underWay.add(new PendingWrite(files.force(handle), 0));
                 forced = offset;
             }
             while (underWay.size() > UNDER_WAY_BYTES_MAX / block.length) {
                 confirm(underWay.remove());
             }
         }
-        underWay.add(new Piece(files.force(handle), 0));
-        underWay.add(new Piece(files.close(handle), 0));
+        underWay.add(new PendingWrite(files.force(handle), 0));
+        underWay.add(new PendingWrite(files.close(handle), 0));
         while (!underWay.isEmpty()) {
             confirm(underWay.remove());
         }
@@ -64,8 +64,8 @@ final class SftpUpload extends SftpTransfer {
         return buffer.limit();
     }
 
-    private void confirm(Piece piece) throws IOException {
-        SftpFiles.confirm(piece.reply());
+    private void confirm(PendingWrite piece) throws IOException {
+        SftpClient.confirm(piece.reply());
         arrived(piece.length());
     }
 }

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.raftkv.ctl.service.repository.sftp.SftpStorage} keeps the promises of {@code RepositoryStorage} with the files that a
  * directory has: the machine itself may open the same repository as a directory, beside those who come over the
- * network. {@link io.raftkv.ctl.service.repository.sftp.SftpFiles} are single operations, {@link io.raftkv.ctl.service.repository.sftp.SftpTransfer} moves
+ * network. {@link io.raftkv.ctl.service.repository.sftp.SftpClient} are single operations, {@link io.raftkv.ctl.service.repository.sftp.SftpTransfer} moves
  * large files, {@link io.raftkv.ctl.service.repository.sftp.SftpSession} speaks the protocol with the system's own {@code ssh}.
  *
  * <p>Invariants: an operation is repeated over another connection only where the second time does no harm; what was

@@ -9,7 +9,7 @@ import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import io.raftkv.ctl.testing.S3Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class S3RepositoryIT {
 
     private FakeCluster cluster;
     private S3Server server;
-    private MortalProgram program;
+    private KillableCtl program;
     private String repo;
 
     @BeforeEach
@@ -43,7 +43,7 @@ final class S3RepositoryIT {
         DataDirectoryFixture.create(home.resolve("data"), DataDirectoryFixture.CLUSTER, 60, 100);
         cluster.node(1).applied(100);
         server = S3Server.start(Files.createDirectory(home.resolve("s3")));
-        program = new MortalProgram(home, new Random(1));
+        program = new KillableCtl(home, new Random(1));
         repo = server.address(server.newBucket(), home);
         program.succeed("repo", "init", repo);
     }
@@ -103,7 +103,7 @@ final class S3RepositoryIT {
         Path incoming = home.resolve("s3/buckets/" + repo.split("/")[2] + "/raftkv/incoming");
         Await.closely(
                 () -> "a backup begins; " + program.said(),
-                MortalProgram.STEP_MAX,
+                KillableCtl.STEP_MAX,
                 () -> !process.isAlive() || Files.exists(incoming) && isMarked(incoming));
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(INSIDE_MILLIS)));
         if (random.nextBoolean()) {
@@ -111,7 +111,7 @@ final class S3RepositoryIT {
         } else {
             server.kill();
             server.startAgain();
-            assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         }
 

@@ -5,7 +5,7 @@ import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Verbosity;
-import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.RepositoryContract;
 import io.raftkv.ctl.testing.S3Server;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ final class S3StorageTest extends RepositoryContract {
     @Override
     protected S3Storage user() {
         RepositoryAddress address = new RepositoryAddress("s3://" + bucket + "/backups");
-        return S3Storage.open(address, server.environment(), address.text(), new LocalCopies(here, silence()));
+        return S3Storage.open(address, server.environment(), address.text(), new LocalArchiveCache(here, silence()));
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.raftkv.ctl.testing.Await;
 import io.raftkv.ctl.testing.CtlRun;
 import io.raftkv.ctl.testing.DataDirectoryFixture;
 import io.raftkv.ctl.testing.FakeCluster;
-import io.raftkv.ctl.testing.MortalProgram;
+import io.raftkv.ctl.testing.KillableCtl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,13 +127,13 @@ final class SftpRepositoryIT {
         Random random = new Random(seed);
         Moment moment = Moment.values()[(int) (seed % Moment.values().length)];
         List<String> before = archives("");
-        Process process = new MortalProgram(home, random)
+        Process process = new KillableCtl(home, random)
                 .start("backup", "create", "--repo", repo, "--endpoints", cluster.endpoints());
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(ANY_MILLIS_MAX));
         int bytes = random.nextInt(STATE_BYTES);
         Await.closely(
                 () -> moment + " or the end; " + Files.readString(home.resolve("err")),
-                MortalProgram.STEP_MAX,
+                KillableCtl.STEP_MAX,
                 () -> !process.isAlive()
                         || switch (moment) {
                             case SENDING, SERVER_SENDING -> bytesSent() > bytes;
@@ -146,7 +146,7 @@ final class SftpRepositoryIT {
         }
         if (moment.name().startsWith("SERVER")) {
             server.cutConnections();
-            assertThat(process.waitFor(MortalProgram.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(KillableCtl.STEP_MAX.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(process.exitValue())
                     .as("it goes on over another connection; %s", Files.readString(home.resolve("err")))

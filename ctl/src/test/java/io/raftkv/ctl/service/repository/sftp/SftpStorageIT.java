@@ -7,7 +7,7 @@ import io.raftkv.ctl.base.output.Console;
 import io.raftkv.ctl.base.output.Output;
 import io.raftkv.ctl.base.output.OutputFormat;
 import io.raftkv.ctl.base.output.Verbosity;
-import io.raftkv.ctl.service.repository.LocalCopies;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
 import io.raftkv.ctl.service.repository.RepositoryContract;
 import io.raftkv.ctl.service.repository.RepositoryStorage;
 import java.io.ByteArrayInputStream;
@@ -61,14 +61,14 @@ final class SftpStorageIT extends RepositoryContract {
         PrintStream all = new PrintStream(said, true, StandardCharsets.UTF_8);
         Console console = new Console(new ByteArrayInputStream(new byte[0]), all, all, false, false, false);
         Output output = new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false);
-        SftpPlace place = SftpPlace.of(
+        SftpLocation place = SftpLocation.of(
                 new RepositoryAddress("sftp://node1" + directory.resolve("srv/repo") + "?ssh_config=" + configuration),
                 Map.of());
         return new SftpStorage(
                 place,
                 place.address().key(),
                 hosts.fileServer(place.login()),
-                new LocalCopies(directory, output),
+                new LocalArchiveCache(directory, output),
                 output);
     }
 

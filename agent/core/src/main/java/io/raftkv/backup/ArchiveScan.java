@@ -1,0 +1,123 @@
+package io.raftkv.backup;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.TemporaryDirectory;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What one pass over an archive saw: size and digest of every file, the manifests of snapshots, and the segments of the
+ * log. The segments are stored in a temporary directory, because they are checked together.
+ */
+final class ArchiveScan implements Closeable {
+
+    private static final long MANIFESTS_BYTES_MAX = 64L << 20;
+    /** Space that stays free on the file system of the temporary directory, whatever an archive claims. */
+    private static final long SPARED_BYTES = 256L << 20;
+
+    private final Disk disk;
+    private final Path archive;
+    private final TemporaryDirectory spool;
+    private final Map<String, ScannedArchiveFile> files = new TreeMap<>();
+    private final Map<String, byte[]> manifests = new HashMap<>();
+    private final Map<String, Path> spools = new HashMap<>();
+    private final Map<String, String> links = new HashMap<>();
+    private long manifestBytes;
+
+    ArchiveScan(Disk disk, Path archive) throws IOException {
+        this.disk = disk;
+        this.archive = archive;
+        this.spool = TemporaryDirectory.create(disk, "raftkv-verify-");
+    }
+
+    Map<String, ScannedArchiveFile> files() {
+        return files;
+    }
+
+    /** The content of every {@code MANIFEST.json}, by path. */
+    Map<String, byte[]> manifests() {
+        return manifests;
+    }
+
+    /** @return the spooled segments of one directory of the archive; an empty directory when it has none */
+    Path segmentsOf(String directory) throws IOException {
+        Path spooled = spools.get(directory);
+        if (spooled == null) {
+            spooled = Files.createDirectory(spool.path().resolve(String.valueOf(spools.size())));
+            spools.put(directory, spooled);
+        }
+        return spooled;
+    }
+
+    ScannedArchiveFile see(TarEntry entry, ArchiveEntryContent content) throws IOException {
+        String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
+        String sha256;
+        if (name.equals(BackupManifest.FILE_NAME)) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            NativeArchiveVerifier.requireManifestSize(archive, entry);
+            manifestBytes += entry.sizeBytes();
+            if (manifestBytes > MANIFESTS_BYTES_MAX) {
+                throw new BackupInvalidException(archive, "it has manifests of " + manifestBytes + " bytes");
+            }
+            sha256 = content.copyTo(bytes);
+            manifests.put(entry.path(), bytes.toByteArray());
+        } else if (BackupFileEntry.isSegment(name)) {
+            sha256 = spool(entry, name, content);
+        } else {
+            sha256 = content.copyTo(OutputStream.nullOutputStream());
+        }
+        ScannedArchiveFile seen = new ScannedArchiveFile(entry.sizeBytes(), sha256);
+        files.put(entry.path(), seen);
+        return seen;
+    }
+
+    /**
+     * Another name of a file that was seen. A node links files of its state and of snapshots, but never its log.
+     *
+     * @throws BackupInvalidException if the name is one that is read in a way of its own, and that of the file is not
+     */
+    void link(String path, String target) throws BackupInvalidException {
+        String name = path.substring(parent(path).length());
+        byte[] manifest = manifests.get(target);
+        if (BackupFileEntry.isSegment(name) || name.equals(BackupManifest.FILE_NAME) && manifest == null) {
+            throw new BackupInvalidException(archive, path + " is a link to " + target);
+        }
+        if (name.equals(BackupManifest.FILE_NAME)) {
+            manifests.put(path, manifest);
+        }
+        files.put(path, files.get(target));
+        links.put(path, content(target));
+    }
+
+    /** The name under which the archive has the content of a file. */
+    String content(String path) {
+        return links.getOrDefault(path, path);
+    }
+
+    private String spool(TarEntry entry, String name, ArchiveEntryContent content) throws IOException {
+        long usable = disk.usableBytes(spool.path());
+        if (usable - SPARED_BYTES < entry.sizeBytes()) {
+            throw new InsufficientSpaceException(spool.path(), entry.sizeBytes() + SPARED_BYTES, usable);
+        }
+        try (OutputStream target =
+                Files.newOutputStream(segmentsOf(parent(entry.path())).resolve(name))) {
+            return content.copyTo(target);
+        }
+    }
+
+    static String parent(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
+    @Override
+    public void close() throws IOException {
+        spool.close();
+    }
+}

@@ -1,0 +1,108 @@
+package io.raftkv.backup;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.disk.Disk;
+import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.wal.ExportedLog;
+import io.raftkv.wal.FileSegmentSink;
+import io.raftkv.wal.WalConcatenator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A data directory made from part of an archive, from several archives, or for another cluster id. The log is written
+ * again, so that there is one log that ends where it should. In the meantime, the log of one archive at a time is
+ * stored next to it.
+ */
+final class ChainExtractor {
+    private static final long SEGMENT_BYTES = 64L << 20;
+    /** A name that no agent would take for data, in case this process is killed. */
+    private static final String PARTS = ".log-parts";
+
+    private final Disk disk;
+    private final Optional<BackupKey> key;
+    private final RestorePoint point;
+    private final Path target;
+    private final UUID clusterId;
+
+    ChainExtractor(Disk disk, Optional<BackupKey> key, RestorePoint point, Path target, UUID clusterId) {
+        this.disk = disk;
+        this.key = key;
+        this.point = point;
+        this.target = target;
+        this.clusterId = clusterId;
+    }
+
+    /** At any moment. */
+    long neededBytes() {
+        long largestLog = point.archives().stream()
+                .mapToLong(VerifiedBackup::logBytes)
+                .max()
+                .orElse(0);
+        return point.sizeBytes() + largestLog;
+    }
+
+    void run(BackupProgress progress) throws IOException {
+        SnapshotManifest snapshot = point.snapshot();
+        Path parts = target.resolve(PARTS);
+        long totalBytes = 0;
+        for (VerifiedBackup archive : point.archives()) {
+            totalBytes += Files.size(archive.archive());
+        }
+        try (FileSegmentSink files = new FileSegmentSink(disk, target)) {
+            WalConcatenator log =
+                    new WalConcatenator(clusterId, snapshot.index(), snapshot.term(), SEGMENT_BYTES, files);
+            long readBytes = 0;
+            for (VerifiedBackup archive : point.archives()) {
+                long upTo = Math.min(point.last().index(), archive.last().index());
+                disk.createDirectories(parts);
+                new ArchiveUnpacker(disk, key, archive, file -> place(file, parts))
+                        .run(progress.part(readBytes, totalBytes));
+                readBytes += Files.size(archive.archive());
+                log.append(disk, parts, archive.clusterId(), upTo);
+                disk.deleteTree(parts);
+            }
+            requireEnd(log.finish());
+        }
+        if (isRenamed()) {
+            writeManifest(snapshot.within(clusterId, snapshot.epoch(), List.of()));
+        }
+        disk.syncDirectory(target);
+    }
+
+    private boolean isRenamed() {
+        return !clusterId.equals(point.clusterId());
+    }
+
+    private Optional<Path> place(BackupFileEntry file, Path parts) {
+        if (file.isSegment()) {
+            boolean wanted = point.logEntries() > 0;
+            return Optional.of(parts.resolve(file.path())).filter(path -> wanted);
+        }
+        boolean writtenAnew = isRenamed() && file.path().endsWith("/" + SnapshotManifest.FILE_NAME);
+        return Optional.of(target.resolve(file.path())).filter(path -> !writtenAnew);
+    }
+
+    private void requireEnd(ExportedLog log) throws BackupInvalidException {
+        LogPosition end = new LogPosition(log.lastTerm(), log.lastIndex());
+        if (!end.equals(point.last())) {
+            throw new BackupInvalidException(
+                    point.archives().get(point.archives().size() - 1).archive(),
+                    "its log ends with " + end + " instead of " + point.last() + ": it changed after it was verified");
+        }
+    }
+
+    /**
+     * Without members. Otherwise, a founder would ask the members of the other cluster whether they still count on it.
+     */
+    private void writeManifest(SnapshotManifest manifest) throws IOException {
+        Path directory = target.resolve("snapshots/snapshot-" + manifest.index());
+        ManifestFile.write(disk, directory, ManifestFile.encode(manifest));
+        disk.syncDirectory(directory);
+    }
+}

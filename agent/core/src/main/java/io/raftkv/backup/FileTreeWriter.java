@@ -1,0 +1,77 @@
+package io.raftkv.backup;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** The files of a new directory tree: each is forced while the next one is written. */
+final class FileTreeWriter {
+    private final Disk disk;
+    private final Set<Path> directories = new LinkedHashSet<>();
+    private final BackgroundSync forcing = new BackgroundSync();
+
+    FileTreeWriter(Disk disk) {
+        this.disk = disk;
+    }
+
+    /** Creates a file that must not exist, and missing directories above it. Closing it begins its force. */
+    OutputStream create(Path path) throws IOException {
+        disk.createDirectories(path.getParent());
+        directories.add(path.getParent());
+        return new SyncOnCloseStream(disk.create(path));
+    }
+
+    /**
+     * Waits for the last force, even after a failure, because nobody may write into a directory that is being deleted.
+     */
+    void await() throws IOException {
+        forcing.await();
+    }
+
+    /** When it returns, every file is on the disk under its name. */
+    void finish() throws IOException {
+        await();
+        for (Path directory : directories) {
+            disk.syncDirectory(directory);
+        }
+    }
+
+    private final class SyncOnCloseStream extends OutputStream {
+        private final DiskFile file;
+        private long position;
+
+        SyncOnCloseStream(DiskFile file) {
+            this.file = file;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            file.write(ByteBuffer.wrap(bytes, offset, length), position);
+            position += length;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                forcing.begin(() -> {
+                    try (file) {
+                        file.force();
+                    }
+                });
+            } catch (IOException | RuntimeException ofTheOneBefore) {
+                file.close();
+                throw ofTheOneBefore;
+            }
+        }
+    }
+}

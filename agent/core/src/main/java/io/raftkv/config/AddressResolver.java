@@ -1,0 +1,163 @@
+package io.raftkv.config;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Where this node listens, and under which names other nodes know it. */
+final class AddressResolver {
+    private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "[::]");
+
+    private final Settings settings;
+    private final HostInfo host;
+    private final List<String> warnings;
+
+    AddressResolver(Settings settings, HostInfo host, List<String> warnings) {
+        this.settings = settings;
+        this.host = host;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Where to listen. Debian writes {@code 127.0.1.1 node4} into /etc/hosts. Other members could not reach a node that
+     * listens there, so a name that resolves to loopback, other than localhost, means all interfaces.
+     */
+    ListenAddress listen(ConfigKey<ListenAddress> key) {
+        ListenAddress written = settings.value(key);
+        String name = written.host();
+        if (WILDCARDS.contains(name)) {
+            return new ListenAddress("", written.port());
+        }
+        if (isLiterallyLocal(name) || !host.isLoopback(name).orElse(false)) {
+            return written;
+        }
+        warnings.add(
+                key.name() + ": " + name + " resolves to a loopback address on this machine (see /etc/hosts), which "
+                        + "other nodes cannot reach: listening on all interfaces instead");
+        return new ListenAddress("", written.port());
+    }
+
+    /** {@code host:port} by which members know this node. */
+    String advertisedRaft() {
+        Optional<ListenAddress> set = settings.optional(ConfigKeys.ADVERTISE_ADDR);
+        ListenAddress address = set.orElseGet(() -> settings.value(ConfigKeys.RAFT_ADDR));
+        if (set.isPresent() && (WILDCARDS.contains(address.host()) || address.port() == 0)) {
+            settings.problem(ConfigKeys.ADVERTISE_ADDR, "must be a host and a port that other nodes can reach");
+        }
+        return named(address.host()) + ":" + address.port();
+    }
+
+    /** Base URL by which nodes and clients reach this node. */
+    String advertisedHttp(ListenAddress httpAddr, String scheme) {
+        Optional<String> set = settings.optional(ConfigKeys.ADVERTISE_HTTP);
+        if (set.isPresent()) {
+            try {
+                return JoinAddress.baseUrl(set.get(), scheme);
+            } catch (IllegalArgumentException e) {
+                settings.problem(
+                        ConfigKeys.ADVERTISE_HTTP,
+                        "'" + set.get() + "' is not a URL such as http://node1:8080"
+                                + JoinAddress.aboutUnderscores(set.get()));
+            }
+        }
+        String written = settings.value(ConfigKeys.HTTP_ADDR).host();
+        String name = WILDCARDS.contains(written) ? hostOf(advertisedRaft()) : written;
+        String url = scheme + "://" + name.toLowerCase(Locale.ROOT) + ":" + httpAddr.port();
+        if (name.contains("_") && settings.value(ConfigKeys.RAFT_ENABLED)) {
+            warnings.add("server.advertise_http is not set, and other nodes cannot reach this node at " + url
+                    + JoinAddress.aboutUnderscores(url));
+        }
+        return url;
+    }
+
+    /** Base URLs of the members to ask for admission, without this node itself. */
+    List<String> join(String self, String nodeId, String scheme) {
+        List<String> urls = new ArrayList<>();
+        Set<String> own = Set.copyOf(List.of(
+                hostOf(self.substring(self.indexOf("://") + 3)),
+                nodeId.toLowerCase(Locale.ROOT),
+                host.name().toLowerCase(Locale.ROOT)));
+        String ownPort = self.substring(self.lastIndexOf(':') + 1);
+        for (String element : settings.elements(ConfigKeys.JOIN_ADDR)) {
+            try {
+                String url = JoinAddress.baseUrl(element, scheme);
+                String authority = url.substring(url.indexOf("://") + 3);
+                boolean itself = authority.endsWith(":" + ownPort) && own.contains(hostOf(authority));
+                if (!itself && !urls.contains(url)) {
+                    urls.add(url);
+                }
+            } catch (IllegalArgumentException e) {
+                settings.problem(ConfigKeys.JOIN_ADDR, e.getMessage());
+            }
+        }
+        return urls;
+    }
+
+    private String named(String written) {
+        return WILDCARDS.contains(written) ? host.name() : written;
+    }
+
+    private static String hostOf(String authority) {
+        return authority.substring(0, authority.lastIndexOf(':'));
+    }
+
+    private static boolean isLiterallyLocal(String name) {
+        return name.equalsIgnoreCase("localhost") || name.startsWith("127.") || name.equals("[::1]");
+    }
+
+    /** One entry of {@code raft.join_addr}: a {@code /cluster/join} URL, a base URL, or host:port. */
+    static final class JoinAddress {
+        private static final Pattern HOST_WITH_UNDERSCORE = Pattern.compile("^([A-Za-z]+://)?[^/]*_");
+        private static final String JOIN_PATH = "/cluster/join";
+        private static final int PORT_MAX = 65535;
+
+        private JoinAddress() {}
+
+        /**
+         * @param scheme for an entry without one
+         * @return the base URL, without a slash at its end
+         * @throws IllegalArgumentException naming the three forms
+         */
+        static String baseUrl(String text, String scheme) {
+            String url = text.contains("://") ? text : scheme + "://" + text;
+            try {
+                URI uri = new URI(url);
+                String path = uri.getPath() == null ? "" : uri.getPath().replaceFirst("/+$", "");
+                String written = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+                boolean webScheme = written.equals("http") || written.equals("https");
+                boolean plainHost = uri.getHost() != null && uri.getUserInfo() == null && uri.getQuery() == null;
+                boolean hasPort =
+                        uri.getPort() > 0 && uri.getPort() <= PORT_MAX || uri.getPort() < 0 && text.contains("://");
+                if (webScheme && plainHost && hasPort && (path.isEmpty() || path.equals(JOIN_PATH))) {
+                    int port = uri.getPort() > 0 ? uri.getPort() : written.equals("https") ? 443 : 80;
+                    return written + "://" + uri.getHost().toLowerCase(Locale.ROOT) + ":" + port;
+                }
+            } catch (URISyntaxException e) {
+                throw new IllegalArgumentException(expected(text), e);
+            }
+            throw new IllegalArgumentException(expected(text));
+        }
+
+        private static String expected(String text) {
+            return "'" + text
+                    + "' is not an address such as http://node1:8080/cluster/join, http://node1:8080 or node1:8080"
+                    + aboutUnderscores(text);
+        }
+
+        /**
+         * Containers have such names, but neither {@link URI} nor the agents' HTTP client takes them (RFC 1123, section
+         * 2.1).
+         */
+        static String aboutUnderscores(String url) {
+            return HOST_WITH_UNDERSCORE.matcher(url).find()
+                    ? "; a host name in a URL cannot contain an underscore: use another name for that"
+                            + " host, such as its Docker Compose service name"
+                    : "";
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.raftkv.config;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** What somebody who misspelt a name probably meant. */
+public final class NameSuggester {
+    private static final int DISTANCE_MAX = 3;
+    private static final int LENGTH_MAX = 64;
+
+    private NameSuggester() {}
+
+    /**
+     * The valid name with the fewest edits between; a key written into the wrong section costs one, so that
+     * {@code server.data_dir} leads to {@code storage.data_dir}.
+     */
+    static String to(String written, Collection<String> valid) {
+        return valid.stream()
+                .min(Comparator.<String>comparingInt(name -> distance(written, name))
+                        .thenComparing(name -> name))
+                .orElseThrow();
+    }
+
+    /** A half sentence that names the nearest of some valid names, or all of them when none is near. */
+    public static String advice(String written, Collection<String> valid) {
+        // Who writes is a stranger, who could make this long.
+        if (written.length() <= LENGTH_MAX) {
+            String nearest = to(written, valid);
+            if (distance(written, nearest) <= DISTANCE_MAX) {
+                return "did you mean '" + nearest + "'?";
+            }
+        }
+        return "expected one of " + String.join(", ", valid);
+    }
+
+    /** Returns the nearest name, unless more than half of the written characters would have to change. */
+    public static Optional<String> closeTo(String written, Collection<String> valid) {
+        if (valid.isEmpty() || written.length() > LENGTH_MAX) {
+            return Optional.empty();
+        }
+        int limit = Math.min(DISTANCE_MAX, written.length() / 2);
+        return Optional.of(to(written, valid)).filter(name -> distance(written, name) <= limit);
+    }
+
+    private static int distance(String written, String name) {
+        return Math.min(edits(written, name), edits(lastPart(written), lastPart(name)) + 1);
+    }
+
+    private static String lastPart(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /** Counts insertions, deletions, substitutions and swaps of adjacent characters (optimal string alignment). */
+    private static int edits(String from, String to) {
+        int[] beforePrevious = new int[0];
+        int[] previous = new int[to.length() + 1];
+        for (int column = 0; column <= to.length(); column++) {
+            previous[column] = column;
+        }
+        for (int row = 1; row <= from.length(); row++) {
+            int[] current = new int[to.length() + 1];
+            current[0] = row;
+            for (int column = 1; column <= to.length(); column++) {
+                int replaced = previous[column - 1] + (from.charAt(row - 1) == to.charAt(column - 1) ? 0 : 1);
+                current[column] = Math.min(replaced, Math.min(previous[column], current[column - 1]) + 1);
+                if (row > 1
+                        && column > 1
+                        && from.charAt(row - 1) == to.charAt(column - 2)
+                        && from.charAt(row - 2) == to.charAt(column - 1)) {
+                    current[column] = Math.min(current[column], beforePrevious[column - 2] + 1);
+                }
+            }
+            beforePrevious = previous;
+            previous = current;
+        }
+        return previous[to.length()];
+    }
+}

@@ -1,0 +1,215 @@
+package io.raftkv.tls;
+
+import static io.raftkv.tls.Der.element;
+import static io.raftkv.tls.Der.octets;
+import static io.raftkv.tls.Der.sequence;
+
+import io.raftkv.util.Check;
+import io.raftkv.util.InvariantViolation;
+import io.raftkv.util.Sha256;
+import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Makes certificates (RFC 5280) with new keys of ECDSA P-256. The JDK has no call for that.
+ *
+ * @param from when they begin to be valid
+ * @param until when they expire
+ */
+public record CertificateGenerator(Instant from, Instant until) {
+    private static final int INTEGER = 0x02;
+    private static final int BIT_STRING = 0x03;
+    private static final int UTF8_STRING = 0x0C;
+    private static final int UTC_TIME = 0x17;
+    private static final int GENERALIZED_TIME = 0x18;
+    private static final int SET = 0x31;
+    private static final int KEY_ID = 0x80;
+    private static final int DNS_NAME = 0x82;
+    private static final int IP_ADDRESS = 0x87;
+    private static final int EXTENSIONS = 0xA3;
+
+    private static final byte[] VERSION_3 = hex("a003020102");
+    private static final byte[] TRUE = hex("0101ff");
+    private static final byte[] ECDSA_WITH_SHA256 = sequence(hex("06082a8648ce3d040302"));
+    private static final byte[] COMMON_NAME = hex("0603550403");
+    private static final byte[] SUBJECT_KEY_ID = hex("0603551d0e");
+    private static final byte[] KEY_USAGE = hex("0603551d0f");
+    private static final byte[] ALTERNATIVE_NAMES = hex("0603551d11");
+    private static final byte[] BASIC_CONSTRAINTS = hex("0603551d13");
+    private static final byte[] AUTHORITY_KEY_ID = hex("0603551d23");
+    private static final byte[] EXTENDED_KEY_USAGE = hex("0603551d25");
+    private static final byte[] SIGNS_DATA = hex("03020780");
+    private static final byte[] SIGNS_CERTIFICATES = hex("03020106");
+    private static final byte[] AS_SERVER = hex("06082b06010505070301");
+    private static final byte[] AS_CLIENT = hex("06082b06010505070302");
+
+    private static final int SERIAL_BITS = 126;
+    private static final int KEY_ID_BYTES = 20;
+    private static final int NAME_CHARS_MAX = 64;
+    private static final Instant FOUR_DIGIT_YEARS = Instant.parse("2050-01-01T00:00:00Z");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** A CA, which signs itself. */
+    public IssuedCertificate authority(String name) {
+        KeyPair keys = newKeys();
+        return signed(
+                name,
+                keys,
+                subject(name),
+                keys.getPrivate(),
+                critical(BASIC_CONSTRAINTS, sequence(TRUE)),
+                critical(KEY_USAGE, SIGNS_CERTIFICATES),
+                extension(SUBJECT_KEY_ID, octets(keyId(keys.getPublic()))));
+    }
+
+    /**
+     * The name and key of one CA, signed by another: a cross certificate (RFC 5280, section 3.2). Whoever trusts the signer
+     * takes the certificates of that CA, if this one is shown with them.
+     */
+    public X509Certificate crossSigned(IssuedCertificate signer, X509Certificate authority) {
+        X509Certificate issuer = signer.certificate();
+        return certificate(
+                authority.getSubjectX500Principal().getEncoded(),
+                authority.getPublicKey(),
+                issuer.getSubjectX500Principal().getEncoded(),
+                signer.key(),
+                critical(BASIC_CONSTRAINTS, sequence(TRUE)),
+                critical(KEY_USAGE, SIGNS_CERTIFICATES),
+                extension(SUBJECT_KEY_ID, octets(keyId(authority.getPublicKey()))),
+                extension(AUTHORITY_KEY_ID, sequence(element(KEY_ID, keyId(issuer.getPublicKey())))));
+    }
+
+    /**
+     * For a server that also calls others.
+     *
+     * @param hosts names and addresses under which it is reached; each {@link CertificateNames#isHost is a host}
+     */
+    public IssuedCertificate node(IssuedCertificate authority, String name, List<String> hosts) {
+        Check.argument(!hosts.isEmpty(), "the certificate of %s names no host", name);
+        byte[][] names =
+                hosts.stream().map(CertificateGenerator::alternativeName).toArray(byte[][]::new);
+        return holder(authority, name, sequence(AS_SERVER, AS_CLIENT), extension(ALTERNATIVE_NAMES, sequence(names)));
+    }
+
+    /** It names no host, and no server can use it. */
+    public IssuedCertificate client(IssuedCertificate authority, String name) {
+        return holder(authority, name, sequence(AS_CLIENT), new byte[0]);
+    }
+
+    private IssuedCertificate holder(IssuedCertificate authority, String name, byte[] uses, byte[] names) {
+        KeyPair keys = newKeys();
+        X509Certificate issuer = authority.certificate();
+        return signed(
+                name,
+                keys,
+                issuer.getSubjectX500Principal().getEncoded(),
+                authority.key(),
+                critical(BASIC_CONSTRAINTS, sequence()),
+                critical(KEY_USAGE, SIGNS_DATA),
+                extension(EXTENDED_KEY_USAGE, uses),
+                extension(SUBJECT_KEY_ID, octets(keyId(keys.getPublic()))),
+                extension(AUTHORITY_KEY_ID, sequence(element(KEY_ID, keyId(issuer.getPublicKey())))),
+                names);
+    }
+
+    /** Whether an authority is one of ours: others name their key in another way, which ours would not repeat. */
+    public static boolean hasMade(X509Certificate authority) {
+        return authority.getPublicKey().getAlgorithm().equals("EC")
+                && Arrays.equals(
+                        authority.getExtensionValue("2.5.29.14"), octets(octets(keyId(authority.getPublicKey()))));
+    }
+
+    private IssuedCertificate signed(
+            String name, KeyPair keys, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
+        return new IssuedCertificate(
+                certificate(subject(name), keys.getPublic(), issuer, issuerKey, extensions), keys.getPrivate());
+    }
+
+    private X509Certificate certificate(
+            byte[] subject, PublicKey key, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
+        BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS);
+        byte[] content = sequence(
+                VERSION_3,
+                element(INTEGER, serial.toByteArray()),
+                ECDSA_WITH_SHA256,
+                issuer,
+                sequence(time(from), time(until)),
+                subject,
+                key.getEncoded(),
+                element(EXTENSIONS, sequence(extensions)));
+        try {
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(issuerKey);
+            signature.update(content);
+            byte[] whole = sequence(content, ECDSA_WITH_SHA256, element(BIT_STRING, new byte[1], signature.sign()));
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole));
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("cannot sign a certificate", e);
+        }
+    }
+
+    private static KeyPair newKeys() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new InvariantViolation("the P-256 curve is unavailable", e);
+        }
+    }
+
+    private static byte[] subject(String name) {
+        byte[] text = name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)).getBytes(StandardCharsets.UTF_8);
+        return sequence(element(SET, sequence(COMMON_NAME, element(UTF8_STRING, text))));
+    }
+
+    private static byte[] alternativeName(String host) {
+        Check.argument(CertificateNames.isHost(host), "'%s' is neither the name nor the address of a host", host);
+        return CertificateNames.address(host)
+                .map(address -> element(IP_ADDRESS, address.getAddress()))
+                .orElseGet(() -> element(DNS_NAME, host.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    private static byte[] time(Instant instant) {
+        String text = TIME.format(instant);
+        return instant.isBefore(FOUR_DIGIT_YEARS)
+                ? element(UTC_TIME, text.substring(2).getBytes(StandardCharsets.US_ASCII))
+                : element(GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static byte[] keyId(PublicKey key) {
+        return Arrays.copyOf(Sha256.start().digest(key.getEncoded()), KEY_ID_BYTES);
+    }
+
+    private static byte[] extension(byte[] kind, byte[] value) {
+        return sequence(kind, octets(value));
+    }
+
+    private static byte[] critical(byte[] kind, byte[] value) {
+        return sequence(kind, TRUE, octets(value));
+    }
+
+    private static byte[] hex(String digits) {
+        return HexFormat.of().parseHex(digits);
+    }
+}

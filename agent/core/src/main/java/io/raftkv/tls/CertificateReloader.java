@@ -1,0 +1,116 @@
+package io.raftkv.tls;
+
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The credentials of one port, which follow its files. Every new connection asks for the {@link #current} ones, and open
+ * connections go on. Files that cannot be used change nothing. One thread looks; any may ask.
+ */
+public final class CertificateReloader {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+    /** Of what a link leads to. {@code ctime} also shows other rights, and a copy that kept its date. */
+    private static final String SIGNS_OF_CHANGE = "unix:dev,ino,size,lastModifiedTime,ctime";
+
+    private final String port;
+    private final PortTlsFiles files;
+    private List<Map<String, Object>> lastSeen;
+    private List<Map<String, Object>> lastRead;
+    private volatile TlsCredentials current;
+    private volatile Optional<String> problem = Optional.empty();
+
+    /** @throws IOException if the files cannot be used; the node must then not start, and never without TLS */
+    public CertificateReloader(PortTlsFiles files) throws IOException {
+        this.port = files.usage().raftPort() ? "raft" : "http";
+        this.files = files;
+        lastSeen = signs(files);
+        lastRead = lastSeen;
+        current = files.read();
+        logWarnings();
+    }
+
+    /** {@code http} or {@code raft}. */
+    public String port() {
+        return port;
+    }
+
+    public PortTlsFiles files() {
+        return files;
+    }
+
+    public TlsCredentials current() {
+        return current;
+    }
+
+    /** Why what is in the files now is not in use. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /**
+     * Reads files that have changed, once two looks in a row find them the same: somebody may be between two of them.
+     * Refused ones are read again each time, because a certificate becomes valid without a change.
+     */
+    public void look() {
+        List<Map<String, Object>> seen = signs(files);
+        boolean atRest = seen.equals(lastSeen);
+        lastSeen = seen;
+        if (!atRest || (seen.equals(lastRead) && problem.isEmpty())) {
+            return;
+        }
+        lastRead = seen;
+        try {
+            take(CertificateReloadValidator.read(files, current));
+        } catch (IOException | RuntimeException e) {
+            refuse(ErrorMessages.of(e));
+        }
+    }
+
+    private void take(TlsCredentials next) {
+        current = next;
+        problem = Optional.empty();
+        LOG.info(
+                "certificate reloaded port={} file={} sha256={} not_after={} authorities={}",
+                port,
+                files.certificate(),
+                PemFiles.fingerprint(next.certificate()),
+                next.firstToExpire().getNotAfter().toInstant(),
+                next.authorities().size());
+        logWarnings();
+    }
+
+    private void logWarnings() {
+        for (String warning : current.warnings()) {
+            LOG.warn("peers may reject this certificate port={} reason=\"{}\"", port, warning);
+        }
+    }
+
+    private void refuse(String reason) {
+        if (!problem.equals(Optional.of(reason))) {
+            LOG.warn(
+                    "certificate files cannot be used, the previous files remain active port={} reason=\"{}\"",
+                    port,
+                    reason);
+        }
+        problem = Optional.of(reason);
+    }
+
+    private static List<Map<String, Object>> signs(PortTlsFiles files) {
+        return files.all().stream().map(CertificateReloader::signsOf).toList();
+    }
+
+    private static Map<String, Object> signsOf(Path file) {
+        try {
+            return Files.readAttributes(file, SIGNS_OF_CHANGE);
+        } catch (IOException reportedWhenItIsRead) {
+            return Map.of();
+        }
+    }
+}

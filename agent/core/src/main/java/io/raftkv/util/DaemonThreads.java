@@ -1,0 +1,25 @@
+package io.raftkv.util;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Threads that keep no process alive. */
+public final class DaemonThreads {
+    private DaemonThreads() {}
+
+    /** For an executor. */
+    public static ThreadFactory named(String name) {
+        return task -> of(name, task);
+    }
+
+    public static Thread of(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public static Thread start(String name, Runnable task) {
+        Thread thread = of(name, task);
+        thread.start();
+        return thread;
+    }
+}

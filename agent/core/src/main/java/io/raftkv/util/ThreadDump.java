@@ -1,0 +1,42 @@
+package io.raftkv.util;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** What each thread of this process does now, a line for each: those that wait for another thread's lock come first. */
+public final class ThreadDump {
+    private static final int FRAMES = 40;
+
+    private ThreadDump() {}
+
+    public static List<String> now() {
+        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false, FRAMES))
+                .sorted(Comparator.comparing((ThreadInfo thread) -> thread.getLockOwnerName() == null)
+                        .thenComparing(ThreadInfo::getThreadName))
+                .map(ThreadDump::line)
+                .toList();
+    }
+
+    private static String line(ThreadInfo thread) {
+        StringBuilder line = new StringBuilder("thread name=\"")
+                .append(thread.getThreadName())
+                .append("\" state=")
+                .append(thread.getThreadState());
+        if (thread.getLockName() != null) {
+            line.append(" waits_for=").append(thread.getLockName());
+        }
+        if (thread.getLockOwnerName() != null) {
+            line.append(" held_by=\"").append(thread.getLockOwnerName()).append('"');
+        }
+        return line.append(" at=\"")
+                .append(Arrays.stream(thread.getStackTrace())
+                        .map(StackTraceElement::toString)
+                        .collect(Collectors.joining(" < ")))
+                .append('"')
+                .toString();
+    }
+}

@@ -1,0 +1,99 @@
+package io.raftkv.wal;
+
+import io.raftkv.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * Exports a range of a log, which may be in use, as new segments, see {@link WalConcatenator}. The same range always gives the
+ * same bytes, as long as its entries are committed. So a caller that needs the digests first can export twice.
+ */
+public final class WalExporter {
+    private final Disk disk;
+    private final Path source;
+    private final UUID clusterId;
+    private final SegmentRange range;
+
+    /** @param source directory of the log; it must belong to {@code clusterId} */
+    public WalExporter(Disk disk, Path source, UUID clusterId) {
+        this(disk, source, clusterId, SegmentRange.ALL);
+    }
+
+    WalExporter(Disk disk, Path source, UUID clusterId, SegmentRange range) {
+        this.disk = disk;
+        this.source = source;
+        this.clusterId = clusterId;
+        this.range = range;
+    }
+
+    /**
+     * Makes sure that the log contains exactly the entry that another backup ends with, so that a new one can continue
+     * there.
+     *
+     * @return the epoch that it was written in
+     * @throws WalCorruptException if the source is damaged there
+     * @throws WalGapException if the source does not have it, or has another one there
+     */
+    public long requireEntry(long index, long term) throws IOException {
+        EntryFinder known = new EntryFinder(index);
+        WalReport report = new WalScanner(disk, source)
+                .expecting(clusterId)
+                .within(range)
+                .from(index)
+                .upTo(index)
+                .findings(known)
+                .report();
+        if (report.verdict() instanceof WalVerdict.Fault fault) {
+            throw fault.toException();
+        }
+        if (known.term != term) {
+            throw new WalGapException(
+                    source,
+                    known.term < 0
+                            ? "it does not contain entry " + index
+                            : "entry " + index + " has term " + known.term + " instead of " + term);
+        }
+        return known.epoch;
+    }
+
+    private static final class EntryFinder implements WalRecordVisitor {
+        private final long index;
+        private long epoch;
+        private long term = -1;
+
+        EntryFinder(long index) {
+            this.index = index;
+        }
+
+        @Override
+        public void segment(Path file, SegmentHeader header) {
+            epoch = header.epoch();
+        }
+
+        @Override
+        public void record(RecordHeader header, Path file, long offset, ByteBuffer record) {
+            if (header.index() == index) {
+                term = header.term();
+            }
+        }
+    }
+
+    /**
+     * Exports the entries after a position.
+     *
+     * @param afterTerm term of the entry {@code afterIndex}, as a snapshot states it
+     * @param lastIndex last entry to export: of a log in use at most what its node reported as applied
+     * @throws WalCorruptException if the source is damaged at or before {@code lastIndex}
+     * @throws WalGapException if the source does not reach from the position to {@code lastIndex}, or has another term
+     *     there
+     */
+    public ExportedLog export(
+            long afterIndex, long afterTerm, long lastIndex, long segmentSizeBytes, SegmentSink target)
+            throws IOException {
+        WalConcatenator join = new WalConcatenator(clusterId, afterIndex, afterTerm, segmentSizeBytes, target);
+        join.append(disk, source, clusterId, range, lastIndex);
+        return join.finish();
+    }
+}

@@ -1,0 +1,318 @@
+package io.raftkv.wal;
+
+import io.raftkv.util.Check;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+
+/**
+ * What is in the log and where: the segments in order, the term of each entry, the newest entries themselves. Safe for
+ * any thread; its lock is held for moments, never while the disk works, so that readers do not wait for a force.
+ */
+final class WalIndex {
+    /** Of all records of one append together. */
+    private static final long BATCH_BYTES_MAX = 1L << 30;
+
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final List<Segment> segments = new ArrayList<>();
+    private final TermIndex terms;
+    private final RecentEntries recent = new RecentEntries();
+    private final List<RetentionHold> holds = new ArrayList<>();
+    private long lastIndex;
+
+    /** @param segments in order, at least one */
+    WalIndex(List<Segment> segments, TermIndex terms) {
+        this.segments.addAll(segments);
+        this.terms = terms;
+        this.lastIndex = active().lastIndex();
+    }
+
+    long firstIndex() {
+        return reading(() -> segments.get(0).firstIndex());
+    }
+
+    long lastIndex() {
+        return reading(() -> lastIndex);
+    }
+
+    /** The segment that is appended to. */
+    Segment active() {
+        return reading(() -> segments.get(segments.size() - 1));
+    }
+
+    /** @return 0 outside the log */
+    long termAt(long index) {
+        return reading(() -> contains(index) ? terms.termAt(index) : 0);
+    }
+
+    /** The term of the last entry, or of the one before the first when there is none; 0 when that is not known. */
+    long lastTerm() {
+        return reading(() -> contains(lastIndex)
+                ? terms.termAt(lastIndex)
+                : segments.get(0).header().termBefore());
+    }
+
+    WalEntry recent(long index) {
+        return reading(() -> recent.get(index));
+    }
+
+    /** @return null outside the log */
+    RecordLocation locate(long index) {
+        return reading(() -> {
+            if (!contains(index)) {
+                return null;
+            }
+            Segment segment = segmentOf(index);
+            return new RecordLocation(segment, segment.offset(index), segment.recordBytes(index));
+        });
+    }
+
+    private boolean contains(long index) {
+        return index >= segments.get(0).firstIndex() && index <= lastIndex;
+    }
+
+    private Segment segmentOf(long index) {
+        int low = 0;
+        int high = segments.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (segments.get(middle).firstIndex() <= index) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return segments.get(low);
+    }
+
+    List<SegmentInfo> infos() {
+        return reading(() -> segments.stream().map(Segment::info).toList());
+    }
+
+    long sizeBytes() {
+        return reading(() -> segments.stream().mapToLong(Segment::sizeBytes).sum());
+    }
+
+    /** @throws IllegalArgumentException if they do not follow the last entry, or are too large */
+    void requireAppendable(List<WalEntry> entries) {
+        long expected = lastIndex() + 1;
+        long term = lastTerm();
+        for (WalEntry entry : entries) {
+            int length = entry.payload().length;
+            Check.argument(entry.index() == expected, "entry %s where %s is expected", entry.index(), expected);
+            Check.argument(entry.term() >= term, "entry %s: term %s after %s", expected, entry.term(), term);
+            Check.argument(length <= RecordHeader.PAYLOAD_BYTES_MAX, "entry %s has %s bytes", expected, length);
+            expected++;
+            term = entry.term();
+        }
+        long bytes = RecordBuffer.encodedBytes(entries);
+        Check.argument(bytes <= BATCH_BYTES_MAX, "a batch of %s bytes", bytes);
+    }
+
+    /** Makes durable entries visible. */
+    void appended(List<WalEntry> entries, long allocatedBytes) {
+        changing(() -> {
+            Segment segment = segments.get(segments.size() - 1);
+            for (WalEntry entry : entries) {
+                segment.add(RecordHeader.recordBytes(entry.payload().length));
+                terms.append(entry.index(), entry.term());
+                recent.append(entry);
+            }
+            segment.sizeBytes(allocatedBytes);
+            lastIndex = segment.lastIndex();
+        });
+    }
+
+    void addSegment(Segment segment) {
+        changing(() -> segments.add(segment));
+    }
+
+    void resized(Segment segment, long sizeBytes) {
+        changing(() -> segment.sizeBytes(sizeBytes));
+    }
+
+    /** @return the segments that lie wholly below the index and every hold, oldest first; never the active one */
+    List<Segment> dropPrefix(long firstIndexKept) {
+        return dropPrefix(firstIndexKept, Integer.MAX_VALUE);
+    }
+
+    /** The same, so many at most. */
+    List<Segment> dropPrefix(long firstIndexKept, int segmentsMax) {
+        List<Segment> dropped = new ArrayList<>();
+        changing(() -> {
+            long kept = holds.stream().mapToLong(RetentionHold::firstIndex).reduce(firstIndexKept, Math::min);
+            while (dropped.size() < segmentsMax
+                    && segments.size() > 1
+                    && segments.get(0).lastIndex() < kept) {
+                dropped.add(segments.remove(0));
+            }
+            terms.dropBefore(segments.get(0).firstIndex());
+            recent.dropBefore(segments.get(0).firstIndex());
+        });
+        return dropped;
+    }
+
+    /**
+     * Hides what is above the index. The last remaining segment still knows where its hidden entries lie, until
+     * {@link #cutActive}.
+     *
+     * @return the segments that lie wholly above it, newest first; never the oldest one
+     */
+    List<Segment> dropSuffix(long lastIndexKept) {
+        List<Segment> dropped = new ArrayList<>();
+        changing(() -> {
+            while (segments.size() > 1 && segments.get(segments.size() - 1).firstIndex() > lastIndexKept) {
+                dropped.add(segments.remove(segments.size() - 1));
+            }
+            terms.dropAfter(lastIndexKept);
+            recent.dropAfter(lastIndexKept);
+            lastIndex = lastIndexKept;
+        });
+        return dropped;
+    }
+
+    /** Bytes of the segments that have an entry from the one index on, and none from the other one on. */
+    long bytesBetween(long firstIndex, long firstIndexKept) {
+        return reading(() -> segments.subList(0, segments.size() - 1).stream()
+                .filter(segment -> segment.lastIndex() >= firstIndex && segment.lastIndex() < firstIndexKept)
+                .mapToLong(Segment::sizeBytes)
+                .sum());
+    }
+
+    void cutActive() {
+        changing(() -> segments.get(segments.size() - 1).dropAfter(lastIndex));
+    }
+
+    /** @return what was there before, oldest first */
+    List<Segment> startOver(Segment segment) {
+        List<Segment> obsolete = new ArrayList<>();
+        changing(() -> {
+            obsolete.addAll(segments);
+            segments.clear();
+            segments.add(segment);
+            terms.clear();
+            recent.dropAfter(0);
+            lastIndex = segment.lastIndex();
+        });
+        return obsolete;
+    }
+
+    /** @return what ends it */
+    Runnable hold(long firstIndex) {
+        RetentionHold hold = new RetentionHold(firstIndex);
+        changing(() -> holds.add(hold));
+        return () -> changing(() -> holds.remove(hold));
+    }
+
+    private <T> T reading(Supplier<T> body) {
+        lock.readLock().lock();
+        try {
+            return body.get();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    private void changing(Runnable body) {
+        lock.writeLock().lock();
+        try {
+            body.run();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    List<Segment> all() {
+        return reading(() -> List.copyOf(segments));
+    }
+
+    /** Compared by identity: two backups may hold the same index. */
+    private static final class RetentionHold {
+        private final long firstIndex;
+
+        RetentionHold(long firstIndex) {
+            this.firstIndex = firstIndex;
+        }
+
+        long firstIndex() {
+            return firstIndex;
+        }
+    }
+
+    /**
+     * The newest entries in memory: replicators read them right after they were written. Bounded by bytes. Guarded by
+     * the lock of {@link Wal}.
+     */
+    static final class RecentEntries {
+        static final long BYTES_MAX = 8L << 20;
+
+        /** What an entry costs beside its payload: two object headers, five fields, a slot of the ring. */
+        private static final int OVERHEAD_BYTES = 80;
+
+        private WalEntry[] ring = new WalEntry[64];
+        private long firstIndex = 1;
+        private int count;
+        private long bytes;
+
+        WalEntry get(long index) {
+            boolean held = index >= firstIndex && index < firstIndex + count;
+            return held ? ring[slot(index)] : null;
+        }
+
+        void append(WalEntry entry) {
+            if (count == 0) {
+                firstIndex = entry.index();
+            }
+            if (count == ring.length) {
+                grow();
+            }
+            ring[slot(entry.index())] = entry;
+            count++;
+            bytes += cost(entry);
+            while (bytes > BYTES_MAX) {
+                removeFirst();
+            }
+        }
+
+        void dropAfter(long lastIndexKept) {
+            while (count > 0 && firstIndex + count - 1 > lastIndexKept) {
+                int last = slot(firstIndex + count - 1);
+                bytes -= cost(ring[last]);
+                ring[last] = null;
+                count--;
+            }
+        }
+
+        void dropBefore(long firstIndexKept) {
+            while (count > 0 && firstIndex < firstIndexKept) {
+                removeFirst();
+            }
+        }
+
+        private void removeFirst() {
+            int first = slot(firstIndex);
+            bytes -= cost(ring[first]);
+            ring[first] = null;
+            firstIndex++;
+            count--;
+        }
+
+        private void grow() {
+            WalEntry[] old = ring;
+            WalEntry[] grown = new WalEntry[old.length * 2];
+            for (long index = firstIndex; index < firstIndex + count; index++) {
+                grown[(int) (index & (grown.length - 1))] = old[(int) (index & (old.length - 1))];
+            }
+            ring = grown;
+        }
+
+        private int slot(long index) {
+            return (int) (index & (ring.length - 1));
+        }
+
+        private static long cost(WalEntry entry) {
+            return entry.payload().length + OVERHEAD_BYTES;
+        }
+    }
+}

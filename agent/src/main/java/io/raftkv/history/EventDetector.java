@@ -1,0 +1,115 @@
+package io.raftkv.history;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.node.member.PeerStats;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Finds events by looking at a node about once a second: what has begun or ended since the last look. One thread. */
+final class EventDetector {
+    /** How long a member must be silent, or a disk have room again, before that is worth an event. */
+    static final Duration LASTING = Duration.ofSeconds(5);
+
+    private static final Map<String, String> EVENT_OF_PROBLEM = Map.of(
+            HealthProblem.FILES_DELETED, HistoryEvent.FILES_GONE,
+            HealthProblem.FILES_MISSING, HistoryEvent.FILES_GONE,
+            HealthProblem.REPLICAS_DIFFER, HistoryEvent.DATA_DIFFERS,
+            HealthProblem.DIVERGED, HistoryEvent.FENCED,
+            HealthProblem.SUPERSEDED, HistoryEvent.FENCED,
+            HealthProblem.OLD_COPY, HistoryEvent.FENCED,
+            HealthProblem.REPLACED, HistoryEvent.FENCED,
+            HealthProblem.REMOVED, HistoryEvent.FENCED);
+
+    /** Events of problems that the node still has. */
+    private final Set<String> told = new HashSet<>();
+    /** While this node leads: when each member last answered, or else when it was first missed. */
+    private final Map<String, Instant> heard = new HashMap<>();
+
+    private final Set<String> silent = new HashSet<>();
+    private boolean roomLow;
+    /** {@code null} unless there is room again, and that is not told yet. */
+    private HistoryEvent roomBack;
+
+    /** @param earlier events of earlier processes, which may have left a shortage open */
+    EventDetector(List<HistoryEvent> earlier) {
+        for (HistoryEvent event : earlier) {
+            roomLow = event.code().equals(HistoryEvent.ROOM_LOW)
+                    || (roomLow && !event.code().equals(HistoryEvent.ROOM_BACK));
+        }
+    }
+
+    /**
+     * @param disk asked only when it matters, because that looks at files
+     * @param led the other members if this node leads, else none
+     */
+    List<HistoryEvent> look(Instant now, List<HealthProblem> problems, Supplier<DiskStats> disk, List<PeerStats> led) {
+        List<HistoryEvent> events = new ArrayList<>();
+        lookAtProblems(problems, now, events);
+        if (roomLow || problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_SPACE))) {
+            lookAtRoom(disk.get(), now, events);
+        }
+        lookAtMembers(led, now, events);
+        return events;
+    }
+
+    private void lookAtProblems(List<HealthProblem> problems, Instant now, List<HistoryEvent> events) {
+        Set<String> present = new HashSet<>();
+        for (HealthProblem problem : problems) {
+            String code = EVENT_OF_PROBLEM.get(problem.code());
+            if (code != null && present.add(code) && told.add(code)) {
+                events.add(HistoryEvent.of(now, code, "problem", problem.code()));
+            }
+        }
+        told.retainAll(present);
+    }
+
+    private void lookAtRoom(DiskStats disk, Instant now, List<HistoryEvent> events) {
+        if (disk.freeBytes() < disk.reserveBytes()) {
+            if (!roomLow) {
+                events.add(HistoryEvent.of(
+                        now,
+                        HistoryEvent.ROOM_LOW,
+                        "free_bytes",
+                        disk.freeBytes(),
+                        "reserve_bytes",
+                        disk.reserveBytes()));
+            }
+            roomLow = true;
+            roomBack = null;
+        } else if (roomLow && roomBack == null) {
+            roomBack = HistoryEvent.of(now, HistoryEvent.ROOM_BACK, "free_bytes", disk.freeBytes());
+        } else if (roomLow && hasLasted(roomBack.time(), now)) {
+            events.add(roomBack);
+            roomLow = false;
+        }
+    }
+
+    private void lookAtMembers(List<PeerStats> peers, Instant now, List<HistoryEvent> events) {
+        List<String> ids = peers.stream().map(PeerStats::id).toList();
+        heard.keySet().retainAll(ids);
+        silent.retainAll(ids);
+        for (PeerStats peer : peers) {
+            Instant last = peer.lastContactMillis() == null
+                    ? heard.getOrDefault(peer.id(), now)
+                    : now.minusMillis(peer.lastContactMillis());
+            heard.put(peer.id(), last);
+            if (hasLasted(last, now) ? silent.add(peer.id()) : silent.remove(peer.id())) {
+                String code = silent.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;
+                events.add(HistoryEvent.of(last, code, "member", peer.id()));
+            }
+        }
+    }
+
+    private static boolean hasLasted(Instant since, Instant now) {
+        return !since.plus(LASTING).isAfter(now);
+    }
+}

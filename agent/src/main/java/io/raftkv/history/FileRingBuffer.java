@@ -1,0 +1,83 @@
+package io.raftkv.history;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Records of one size in a part of a file. A record's number decides its slot, so there is no head that could be wrong, and
+ * a damaged record takes no other with it. One thread at a time.
+ *
+ * @param file not a channel, which the interruption of one reader would close for all
+ */
+record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBytes) {
+    private static final byte VERSION = 1;
+    /** Checksum, version and number. */
+    private static final int HEAD_BYTES = 9;
+
+    private static final int SLOTS_READ_AT_ONCE = 512;
+
+    long end() {
+        return start + (long) slots * recordBytes;
+    }
+
+    /** For {@link #put}. */
+    ByteBuffer emptyContent() {
+        return ByteBuffer.allocate(recordBytes - HEAD_BYTES);
+    }
+
+    void put(long number, ByteBuffer content) throws IOException {
+        ByteBuffer record = ByteBuffer.allocate(recordBytes);
+        record.putInt(0).put(VERSION).putInt((int) number).put(content.array());
+        record.putInt(0, checksum(record.array(), 0));
+        file.seek(start + Math.floorMod(number, slots) * (long) recordBytes);
+        file.write(record.array());
+    }
+
+    Optional<RingBufferEntry> get(long number) throws IOException {
+        return entry(read(Math.floorMod(number, slots), 1), 0).filter(entry -> entry.number() == number);
+    }
+
+    /** @return how many records are damaged */
+    int forEach(Consumer<RingBufferEntry> reader) throws IOException {
+        byte[] unused = new byte[recordBytes];
+        int damaged = 0;
+        for (int first = 0; first < slots; first += SLOTS_READ_AT_ONCE) {
+            byte[] bytes = read(first, Math.min(SLOTS_READ_AT_ONCE, slots - first));
+            for (int at = 0; at < bytes.length; at += recordBytes) {
+                if (!Arrays.equals(bytes, at, at + recordBytes, unused, 0, recordBytes)) {
+                    Optional<RingBufferEntry> entry = entry(bytes, at);
+                    entry.ifPresent(reader);
+                    damaged += entry.isEmpty() ? 1 : 0;
+                }
+            }
+        }
+        return damaged;
+    }
+
+    /** What lies beyond the end of the file is unused. */
+    private byte[] read(int slot, int count) throws IOException {
+        byte[] bytes = new byte[count * recordBytes];
+        long position = start + (long) slot * recordBytes;
+        file.seek(position);
+        file.readFully(bytes, 0, (int) Math.max(0, Math.min(bytes.length, file.length() - position)));
+        return bytes;
+    }
+
+    private Optional<RingBufferEntry> entry(byte[] bytes, int at) {
+        ByteBuffer record = ByteBuffer.wrap(bytes, at, recordBytes);
+        return record.getInt() == checksum(bytes, at) && record.get() == VERSION
+                ? Optional.of(new RingBufferEntry(Integer.toUnsignedLong(record.getInt()), record.slice()))
+                : Optional.empty();
+    }
+
+    private int checksum(byte[] bytes, int at) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, at + Integer.BYTES, recordBytes - Integer.BYTES);
+        return (int) crc.getValue();
+    }
+}

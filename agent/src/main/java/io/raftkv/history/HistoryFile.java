@@ -1,0 +1,232 @@
+package io.raftkv.history;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.api.history.HistorySample;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The file in which a node remembers itself: a ring of minutes, one of hours, and one of events. One thread at a time. */
+public final class HistoryFile implements Closeable {
+    public static final String FILE_NAME = "history";
+    /** A detail of {@link HistoryEvent#STARTED}. */
+    public static final String DATA_DIRECTORY = "data_dir";
+
+    private static final int SAMPLE_BYTES = 128;
+    private static final int EVENT_BYTES = 256;
+    private static final int EVENTS_MAX = 4096;
+    /** With less free space, the file grows only as it is written: the log needs the space more. */
+    private static final long PLENTY_BYTES = 64L << 20;
+
+    private static final char SEPARATOR = '\n';
+
+    private final RandomAccessFile file;
+    private final FileRingBuffer minutes;
+    private final FileRingBuffer hours;
+    private final FileRingBuffer events;
+    /** -1 until the first event is added. */
+    private long lastEvent = -1;
+
+    private HistoryFile(RandomAccessFile file) {
+        this.file = file;
+        this.minutes = new FileRingBuffer(file, 0, slots(HistoryResolution.MINUTE), SAMPLE_BYTES);
+        this.hours = new FileRingBuffer(file, minutes.end(), slots(HistoryResolution.HOUR), SAMPLE_BYTES);
+        this.events = new FileRingBuffer(file, hours.end(), EVENTS_MAX, EVENT_BYTES);
+    }
+
+    /** Makes the file if there is none, at its full size, so that a disk that fills up later can still be told of. */
+    public static HistoryFile toWrite(Path directory) throws IOException {
+        HistoryFile past = new HistoryFile(
+                new RandomAccessFile(directory.resolve(FILE_NAME).toFile(), "rw"));
+        try {
+            long missing = past.events.end() - past.file.length();
+            if (missing > 0 && directory.toFile().getUsableSpace() > PLENTY_BYTES) {
+                past.file.seek(past.file.length());
+                byte[] zeros = new byte[64 << 10];
+                for (; missing > 0; missing -= zeros.length) {
+                    past.file.write(zeros, 0, (int) Math.min(missing, zeros.length));
+                }
+            }
+            return past;
+        } catch (IOException e) {
+            past.close();
+            throw e;
+        }
+    }
+
+    public static HistoryFile toRead(Path directory) throws IOException {
+        Path path = directory.resolve(FILE_NAME);
+        Files.newInputStream(path).close(); // which, unlike the next line, tells a missing file from a forbidden one
+        return new HistoryFile(new RandomAccessFile(path.toFile(), "r"));
+    }
+
+    /** Replaces what was known of that minute or hour. A figure beyond its field is kept as the highest that fits. */
+    public void put(HistoryResolution step, HistorySample sample) throws IOException {
+        ByteBuffer content = ring(step).emptyContent();
+        for (HistoryMetric measure : HistoryMetric.values()) {
+            int bits = Byte.SIZE * bytes(measure);
+            long figure = Math.max(0, Math.min(sample.get(measure), (1L << bits) - 1));
+            for (int shift = bits - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+                content.put((byte) (figure >> shift));
+            }
+        }
+        ring(step).put(number(step, sample.time()), content);
+    }
+
+    Optional<HistorySample> get(HistoryResolution step, Instant time) throws IOException {
+        return ring(step).get(number(step, time)).map(entry -> sample(step, entry));
+    }
+
+    /** The longest detail is cut if the event does not fit its record. */
+    public void add(HistoryEvent event) throws IOException {
+        if (lastEvent < 0) {
+            LongSummaryStatistics numbers = new LongSummaryStatistics();
+            events.forEach(entry -> numbers.accept(entry.number()));
+            lastEvent = Math.max(0, numbers.getMax());
+        }
+        StringBuilder text = new StringBuilder(event.code());
+        event.details().entrySet().stream()
+                .sorted(Comparator.comparing(detail -> detail.getValue().length()))
+                .forEach(detail -> text.append(SEPARATOR)
+                        .append(detail.getKey())
+                        .append('=')
+                        .append(detail.getValue().replaceAll("\\p{Cntrl}", " ")));
+        ByteBuffer content = events.emptyContent().putLong(event.timeMillis());
+        StandardCharsets.UTF_8
+                .newEncoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .encode(CharBuffer.wrap(text), content, true);
+        events.put(++lastEvent, content);
+    }
+
+    /** In the order in which they were added, which is not always that of their times. */
+    List<HistoryEvent> events() throws IOException {
+        Map<Long, HistoryEvent> byNumber = new TreeMap<>();
+        events.forEach(entry -> byNumber.put(entry.number(), event(entry)));
+        return List.copyOf(byNumber.values());
+    }
+
+    /** As it was at the node's last start. */
+    public Optional<Path> dataDirectory() throws IOException {
+        return events().stream()
+                .map(event -> event.details().get(DATA_DIRECTORY))
+                .filter(Objects::nonNull)
+                .reduce((earlier, later) -> later)
+                .map(Path::of);
+    }
+
+    /**
+     * The samples whose minute or hour reaches into a stretch of time, and the events in it.
+     *
+     * @param until exclusive
+     */
+    public HistoryResponse tell(HistoryResolution step, Instant since, Instant until, Instant now) throws IOException {
+        List<HistorySample> samples = new ArrayList<>();
+        List<HistoryEvent> happened = new ArrayList<>();
+        if (!since.isBefore(until)) {
+            return HistoryResponse.of(now, null, step, samples, happened, 0);
+        }
+        long first = Math.max(number(step, since), firstKept(step, now));
+        int damaged = ring(step).forEach(entry -> {
+            if (entry.number() >= first && time(step, entry.number()).isBefore(until)) {
+                samples.add(sample(step, entry));
+            }
+        });
+        damaged += events.forEach(entry -> happened.add(event(entry)));
+        happened.removeIf(event -> event.time().isBefore(since) || !event.time().isBefore(until));
+        samples.sort(Comparator.comparing(HistorySample::time));
+        happened.sort(Comparator.comparing(HistoryEvent::timeMillis));
+        return HistoryResponse.of(now, oldest(now), step, samples, happened, damaged);
+    }
+
+    private Instant oldest(Instant now) throws IOException {
+        LongSummaryStatistics numbers = new LongSummaryStatistics();
+        long first = firstKept(HistoryResolution.HOUR, now);
+        hours.forEach(entry -> numbers.accept(entry.number() >= first ? entry.number() : Long.MAX_VALUE));
+        return numbers.getMin() == Long.MAX_VALUE ? null : time(HistoryResolution.HOUR, numbers.getMin());
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+
+    /** Part of the format, like the order of the measures. */
+    private static int bytes(HistoryMetric measure) {
+        return switch (measure) {
+            case ROLE -> 1;
+            case SECONDS, LEADER_CHANGES, STARTS, SNAPSHOTS, CPU_PERCENT, LOAD_PERCENT -> 2;
+            case GETS, PUTS, DELETES, LISTS, REFUSALS, ERRORS, DENIALS, CACHE_HITS, LAG, TERM -> 4;
+            case PUT_P99_MICROS, GET_P99_MICROS, FORCE_P99_MICROS, COMMIT_P99_MICROS, ROUND_TRIP_MICROS -> 4;
+            case KEYS, HEAP_BYTES, HEAP_MAX_BYTES -> 5;
+            case DATA_BYTES, LOG_BYTES, FREE_BYTES, DISK_BYTES -> 6;
+        };
+    }
+
+    private static HistorySample sample(HistoryResolution step, RingBufferEntry entry) {
+        return HistorySample.of(time(step, entry.number()), measure -> {
+            long figure = 0;
+            for (int i = 0; i < bytes(measure); i++) {
+                figure = figure << Byte.SIZE
+                        | Byte.toUnsignedLong(entry.content().get());
+            }
+            return figure;
+        });
+    }
+
+    private static HistoryEvent event(RingBufferEntry entry) {
+        long timeMillis = entry.content().getLong();
+        List<String> lines = StandardCharsets.UTF_8
+                .decode(entry.content())
+                .toString()
+                .replace("\0", "")
+                .lines()
+                .toList();
+        Map<String, String> details = new HashMap<>();
+        for (String line : lines.subList(1, lines.size())) {
+            String[] detail = line.split("=", 2);
+            details.put(detail[0], detail.length == 2 ? detail[1] : "");
+        }
+        return new HistoryEvent(timeMillis, lines.get(0), details);
+    }
+
+    private FileRingBuffer ring(HistoryResolution step) {
+        return step == HistoryResolution.MINUTE ? minutes : hours;
+    }
+
+    private static int slots(HistoryResolution step) {
+        return (int) step.kept().dividedBy(step.length());
+    }
+
+    /** A slot keeps an older sample if the agent did not run when its turn came again. */
+    private static long firstKept(HistoryResolution step, Instant now) {
+        return number(step, now) - slots(step) + 1;
+    }
+
+    private static long number(HistoryResolution step, Instant time) {
+        return Math.floorDiv(time.getEpochSecond(), step.length().toSeconds());
+    }
+
+    private static Instant time(HistoryResolution step, long number) {
+        return Instant.ofEpochSecond(number * step.length().toSeconds());
+    }
+}

@@ -1,0 +1,109 @@
+package io.raftkv.history;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.metrics.HistogramCounts;
+import io.raftkv.metrics.Metrics;
+import io.raftkv.metrics.MetricsCatalog;
+import io.raftkv.metrics.UsageCounters;
+import io.raftkv.node.NodeService;
+import io.raftkv.node.member.ClusterService;
+import io.raftkv.node.member.PeerStats;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Takes a node's figures from what it counts anyway, so that requests pay next to nothing for the history. */
+public record MetricsSampler(NodeService node, ClusterService cluster, Metrics metrics) {
+    static final double P99 = 0.99;
+    private static final String LEADER = "Leader";
+
+    List<HistoryEvent> show(EventDetector conditions, Instant now) {
+        List<PeerStats> led = cluster.leader().state().equals(LEADER) ? cluster.peers() : List.of();
+        return conditions.look(now, node.health().problems(), () -> node.stats().disk(), led);
+    }
+
+    MetricsReading take(long nanos) {
+        List<PeerStats> peers = cluster.peers();
+        Map<HistoryMetric, HistogramCounts> times = Map.of(
+                HistoryMetric.PUT_P99_MICROS, operations("put").and(operations("cas")),
+                HistoryMetric.GET_P99_MICROS, operations("get"),
+                HistoryMetric.FORCE_P99_MICROS, metrics.observed(MetricsCatalog.WAL_FSYNC),
+                HistoryMetric.COMMIT_P99_MICROS, metrics.observed(MetricsCatalog.RAFT_COMMIT_DURATION));
+        Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
+        StatsResponse stats = node.stats();
+        addCounts(figures, stats);
+        addStates(figures, stats, peers);
+        return new MetricsReading(nanos, processorNanos(), figures, times, peers);
+    }
+
+    private void addCounts(Map<HistoryMetric, Long> figures, StatsResponse stats) {
+        UsageCounters tally = metrics.tally();
+        figures.put(HistoryMetric.GETS, operations("get").count());
+        figures.put(HistoryMetric.PUTS, tally.puts().sum());
+        figures.put(HistoryMetric.DELETES, tally.deletes().sum());
+        figures.put(HistoryMetric.LISTS, operations("list").count());
+        figures.put(HistoryMetric.REFUSALS, tally.refusals().sum());
+        figures.put(HistoryMetric.ERRORS, tally.errors().sum());
+        figures.put(HistoryMetric.DENIALS, tally.denials().sum());
+        figures.put(HistoryMetric.CACHE_HITS, stats.cache().hits());
+        figures.put(HistoryMetric.LEADER_CHANGES, metrics.raft().leaderChanges());
+        figures.put(HistoryMetric.STARTS, 1L);
+        figures.put(
+                HistoryMetric.SNAPSHOTS,
+                metrics.observed(MetricsCatalog.SNAPSHOT_DURATION).count());
+    }
+
+    private static void addStates(Map<HistoryMetric, Long> figures, StatsResponse stats, List<PeerStats> peers) {
+        long unapplied = stats.raft().commitIndex() - stats.raft().appliedIndex();
+        boolean leads = stats.raft().state().equals(LEADER);
+        figures.put(
+                HistoryMetric.LAG,
+                peers.stream().map(PeerStats::lag).filter(Objects::nonNull).reduce(unapplied, Math::max));
+        figures.put(HistoryMetric.KEYS, stats.store().keyCount());
+        figures.put(HistoryMetric.DATA_BYTES, stats.store().dataBytes());
+        figures.put(HistoryMetric.LOG_BYTES, stats.wal().sizeBytes());
+        figures.put(HistoryMetric.FREE_BYTES, stats.disk().freeBytes());
+        figures.put(HistoryMetric.DISK_BYTES, stats.disk().totalBytes());
+        figures.put(HistoryMetric.HEAP_BYTES, heapAfterCollection());
+        figures.put(HistoryMetric.HEAP_MAX_BYTES, Runtime.getRuntime().maxMemory());
+        figures.put(
+                HistoryMetric.LOAD_PERCENT,
+                Math.round(100
+                        * ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()
+                        / Runtime.getRuntime().availableProcessors()));
+        figures.put(
+                HistoryMetric.ROLE,
+                leads ? HistoryMetric.LEADS : stats.raft().leader().isEmpty() ? 0 : HistoryMetric.FOLLOWS);
+        figures.put(HistoryMetric.TERM, stats.raft().term());
+    }
+
+    private HistogramCounts operations(String operation) {
+        return metrics.observed(MetricsCatalog.STORAGE_DURATION, operation);
+    }
+
+    private static long heapAfterCollection() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .map(MemoryPoolMXBean::getCollectionUsage)
+                .filter(Objects::nonNull)
+                .mapToLong(MemoryUsage::getUsed)
+                .sum();
+    }
+
+    static long processorNanos() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElse(Duration.ZERO)
+                .toNanos();
+    }
+}

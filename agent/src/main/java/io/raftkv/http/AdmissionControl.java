@@ -1,0 +1,82 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.server.Request;
+
+/** Rejects requests early, before any work was done for them. */
+public final class AdmissionControl {
+    /** Enough for four followers that each forward on all their connections. */
+    public static final int RESERVED_FOR_MEMBERS = 1024;
+
+    public static final int RESERVED_FOR_OPERATIONS = 256;
+
+    private final InFlightRequests inFlight;
+    private final ConnectionLimit connections;
+    private final ClientRateLimiter rateLimiter;
+    private final ForwardingMark mark;
+
+    /** @param mark by which a request is recognized that another member has already admitted */
+    public AdmissionControl(
+            InFlightRequests inFlight,
+            ConnectionLimit connections,
+            ClientRateLimiter rateLimiter,
+            ForwardingMark mark) {
+        this.inFlight = inFlight;
+        this.connections = connections;
+        this.rateLimiter = rateLimiter;
+        this.mark = mark;
+    }
+
+    /** @throws ApiException OVERLOADED or RATE_LIMITED */
+    void check(Exchange exchange) {
+        Request request = exchange.request();
+        if (exchange.route().waits(exchange.target().query())) {
+            inFlight.park(exchange);
+            exchange.connection().rememberNoHeaders();
+        }
+        // The node that the client called has already counted this request. Here, all clients of that node would count
+        // as one.
+        if (mark.isProvenIn(request.getHeaders())) {
+            return;
+        }
+        if (!rateLimiter.admit(request.getConnectionMetaData().getRemoteSocketAddress())) {
+            throw new ApiException(
+                    ErrorCode.RATE_LIMITED,
+                    "more than limits.rate_limit = " + rateLimiter.perSecond() + " requests per second");
+        }
+    }
+
+    /**
+     * Limits the requests in progress; idle connections never cause a refusal. Call it after authentication, because members
+     * and administrators may exceed the limit, and routes for operating the cluster may exceed it further.
+     *
+     * @throws ApiException OVERLOADED
+     */
+    void checkCapacity(Exchange exchange) {
+        HttpFields headers = exchange.request().getHeaders();
+        Caller caller = exchange.caller();
+        boolean member = mark.canProve() ? mark.isProvenIn(headers) : ForwardingMark.isIn(headers);
+        boolean authenticated = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
+        if (member || exchange.isFromMember()) {
+            exchange.connection().socket().markAsMember();
+        } else if (connections.isNearlyExhausted()) {
+            exchange.responseHeader(HttpFields.CONNECTION_CLOSE);
+        }
+        int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
+        if (!exchange.route().isData()) {
+            limit += RESERVED_FOR_MEMBERS + RESERVED_FOR_OPERATIONS;
+        } else if (member || (authenticated && caller.has(Role.ADMIN))) {
+            limit += RESERVED_FOR_MEMBERS;
+        }
+        if (!exchange.isParked() && inFlight.count() > limit) {
+            throw new ApiException(
+                    ErrorCode.OVERLOADED,
+                    "more than " + limit + " requests at once (limits.max_connections = " + connections.max() + ")");
+        }
+    }
+}

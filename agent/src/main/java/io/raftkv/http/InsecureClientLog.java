@@ -1,0 +1,189 @@
+package io.raftkv.http;
+
+import io.raftkv.api.access.InsecureRequestSummary;
+import io.raftkv.api.access.SecurityGap;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
+import io.raftkv.config.AgentConfig;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
+
+/**
+ * The clients that a node serves while it changes over, and would refuse once it is closed. A request of a known kind costs
+ * one lookup. Safe for any thread.
+ */
+public final class InsecureClientLog implements SslHandshakeListener {
+    static final int KINDS_MAX = 100;
+    /** Longer than {@code raftkvctl access close} waits for quiet. */
+    static final Duration KEPT = Duration.ofHours(48);
+
+    private static final int AGENTS_MAX = 100;
+    private static final int TEXT_CHARS_MAX = 64;
+    private static final List<SecurityGap> TLS = List.of(SecurityGap.TLS);
+    private static final List<SecurityGap> CREDENTIALS = List.of(SecurityGap.CREDENTIALS);
+    private static final List<SecurityGap> BOTH = List.of(SecurityGap.TLS, SecurityGap.CREDENTIALS);
+    private static final List<SecurityGap> HANDSHAKE = List.of(SecurityGap.HANDSHAKE);
+
+    private final boolean watching;
+    private final boolean tlsComes;
+    private final LongSupplier nanoClock;
+    private final long startNanos;
+    private final Map<ClientKey, RequestCounter> kinds = new ConcurrentHashMap<>();
+    /** Where hellos came from. */
+    private final Set<InetAddress> agents = ConcurrentHashMap.newKeySet();
+
+    /** @param hungUp in a handshake, without a reason */
+    private record ClientKey(
+            InetAddress address,
+            List<SecurityGap> lacks,
+            String method,
+            String template,
+            String program,
+            String token,
+            boolean hungUp) {}
+
+    private static final class RequestCounter {
+        private final LongAdder count = new LongAdder();
+        private volatile long lastNanos;
+
+        void add(long nowNanos) {
+            count.increment();
+            lastNanos = nowNanos;
+        }
+    }
+
+    public InsecureClientLog(AgentConfig config, LongSupplier nanoClock) {
+        this.tlsComes = config.tls().isChangingOver();
+        this.watching = tlsComes
+                || config.raft().tls().isChangingOver()
+                || config.auth().anonymousAdmin();
+        this.nanoClock = nanoClock;
+        this.startNanos = nanoClock.getAsLong();
+    }
+
+    /** Access control has let this request pass. */
+    void admitted(Exchange exchange) {
+        if (!watching) {
+            return;
+        }
+        InetAddress address = addressOf(exchange.connection().getRemoteSocketAddress());
+        if (exchange.route().template().equals(RoutePaths.HELLO)) {
+            if (address != null && agents.size() < AGENTS_MAX) {
+                agents.add(address);
+            }
+            return;
+        }
+        boolean plain = tlsComes && !exchange.connection().isEncrypted();
+        Caller caller = exchange.caller();
+        boolean anonymous = caller.kind() == CallerKind.TOLERATED;
+        if (!(plain || anonymous) || ForwardingMark.isIn(exchange.request().getHeaders())) {
+            return;
+        }
+        boolean named = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
+        note(new ClientKey(
+                address,
+                plain && anonymous ? BOTH : plain ? TLS : CREDENTIALS,
+                exchange.method(),
+                exchange.route().template(),
+                program(exchange.header(HttpHeader.USER_AGENT)),
+                named ? cut(caller.name(), caller.name().length()) : null,
+                false));
+    }
+
+    @Override
+    public void handshakeFailed(Event event, Throwable failure) {
+        if (watching) {
+            InetAddress address = addressOf(event.getEndPoint().getRemoteSocketAddress());
+            boolean hungUp = ClientSocket.of(event.getEndPoint()).isInputShutdown();
+            note(new ClientKey(address, HANDSHAKE, null, null, null, null, hungUp));
+        }
+    }
+
+    private void note(ClientKey kind) {
+        if (kind.address() == null) {
+            return;
+        }
+        RequestCounter known = kinds.get(kind);
+        if (known == null) {
+            noteNew(kind);
+        } else {
+            known.add(nanoClock.getAsLong());
+        }
+    }
+
+    private synchronized void noteNew(ClientKey kind) {
+        long now = nanoClock.getAsLong();
+        RequestCounter first = new RequestCounter();
+        first.add(now);
+        RequestCounter known = kinds.putIfAbsent(kind, first);
+        if (known != null) {
+            known.add(now);
+        } else if (kinds.size() > KINDS_MAX) {
+            kinds.entrySet().stream()
+                    .max(Comparator.comparingLong(entry -> now - entry.getValue().lastNanos))
+                    .ifPresent(oldest -> kinds.remove(oldest.getKey()));
+        }
+    }
+
+    /** The latest first. An agent hangs up in a handshake whenever it is stopped at that moment, which says nothing. */
+    public synchronized List<InsecureRequestSummary> list() {
+        long now = nanoClock.getAsLong();
+        kinds.values().removeIf(tally -> now - tally.lastNanos > KEPT.toNanos());
+        return kinds.entrySet().stream()
+                .filter(entry -> !(entry.getKey().hungUp()
+                        && agents.contains(entry.getKey().address())))
+                .map(entry -> described(entry.getKey(), entry.getValue(), now))
+                .sorted(Comparator.comparingLong(InsecureRequestSummary::agoMs))
+                .toList();
+    }
+
+    public long watchedMillis() {
+        return watching ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - startNanos)) : 0;
+    }
+
+    private static InsecureRequestSummary described(ClientKey kind, RequestCounter tally, long nowNanos) {
+        return new InsecureRequestSummary(
+                kind.address().getHostAddress(),
+                kind.lacks(),
+                kind.method() == null ? null : kind.method() + " " + kind.template(),
+                printable(kind.program()),
+                printable(kind.token()),
+                tally.count.sum(),
+                Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - tally.lastNanos)));
+    }
+
+    /** The first product of the header, such as {@code curl/8.5.0} (RFC 9110, section 10.1.5). */
+    private static String program(String userAgent) {
+        if (userAgent == null || userAgent.isEmpty()) {
+            return null;
+        }
+        int blank = userAgent.indexOf(' ');
+        return cut(userAgent, blank < 0 ? userAgent.length() : blank);
+    }
+
+    private static String cut(String text, int end) {
+        return text.substring(0, Math.min(end, TEXT_CHARS_MAX));
+    }
+
+    /** It ends up in an operator's terminal. */
+    private static String printable(String text) {
+        return text == null ? null : text.replaceAll("\\p{C}", "?");
+    }
+
+    /** @return {@code null} if the socket is gone */
+    private static InetAddress addressOf(SocketAddress remote) {
+        return remote instanceof InetSocketAddress client ? client.getAddress() : null;
+    }
+}

@@ -1,0 +1,76 @@
+package io.raftkv.http;
+
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.TlsPorts;
+import io.raftkv.tls.CertificateReloader;
+import io.raftkv.tls.PortTlsFiles;
+import io.raftkv.tls.TlsCredentials;
+import java.io.IOException;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/**
+ * TLS for the HTTP port and for calls between nodes. Jetty asks its factory for the context with each new connection, so
+ * that gets what the files held last.
+ */
+public final class JettyTls {
+    private final CertificateReloader files;
+    private final boolean clientAuth;
+
+    private JettyTls(CertificateReloader files, boolean clientAuth) {
+        this.files = files;
+        this.clientAuth = clientAuth;
+    }
+
+    /**
+     * @return empty if TLS is not enabled
+     * @throws IOException if a file is missing or damaged, or the files do not fit each other
+     */
+    public static Optional<JettyTls> of(AgentConfig config) throws IOException {
+        Optional<PortTlsFiles> files = TlsPorts.http(config);
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        if (config.tls().clientAuth() && config.tls().ca().isEmpty()) {
+            throw new IOException("tls.client_auth needs tls.ca, the CA that signs client certificates");
+        }
+        return Optional.of(
+                new JettyTls(new CertificateReloader(files.get()), config.tls().clientAuth()));
+    }
+
+    CertificateReloader files() {
+        return files;
+    }
+
+    public SslContextFactory.Server server() {
+        SslContextFactory.Server factory = new SslContextFactory.Server() {
+            @Override
+            public SSLContext getSslContext() {
+                return files.current().context();
+            }
+        };
+        configure(factory);
+        factory.setNeedClientAuth(clientAuth);
+        // Nodes are reached by address as well as by name: the one certificate answers every name.
+        factory.setSniRequired(false);
+        return factory;
+    }
+
+    /** How this node calls others: it trusts {@code tls.ca} alone where that is set, and checks the name it called. */
+    public SslContextFactory.Client client() {
+        SslContextFactory.Client factory = new SslContextFactory.Client(false) {
+            @Override
+            public SSLContext getSslContext() {
+                return files.current().context();
+            }
+        };
+        configure(factory);
+        return factory;
+    }
+
+    private void configure(SslContextFactory factory) {
+        factory.setIncludeProtocols(TlsCredentials.PROTOCOLS.toArray(String[]::new));
+        factory.setSslContext(files.current().context());
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
+import java.nio.ByteBuffer;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Makes Jetty answer in JSON when it refuses a request by itself, for example because it is not HTTP or its headers are
+ * too long.
+ */
+public final class JsonErrorHandler implements Request.Handler {
+    private final ServerContext context;
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+
+    public JsonErrorHandler(ServerContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        int status = response.getStatus();
+        if (request.getAttribute(ErrorHandler.ERROR_EXCEPTION) instanceof HttpException refused) {
+            status = refused.getCode();
+        }
+        ErrorCode code = code(status);
+        String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+        byte[] content = ErrorBody.of(new ApiError(message(code, status), code.name(), requestId, null));
+        response.setStatus(code.httpStatus());
+        response.getHeaders().put(Exchange.JSON);
+        response.getHeaders().put(Exchange.REQUEST_ID, requestId);
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);
+        if (context.clusterField() != null) {
+            response.getHeaders().put(context.clusterField());
+        }
+        response.write(true, ByteBuffer.wrap(content), callback);
+        return true;
+    }
+
+    private static ErrorCode code(int status) {
+        return switch (status) {
+            case 404 -> ErrorCode.UNKNOWN_PATH;
+            case 405, 501 -> ErrorCode.METHOD_NOT_ALLOWED;
+            case 413, 414, 431 -> ErrorCode.TOO_LARGE;
+            default -> status >= 500 && status != 505 ? ErrorCode.INTERNAL : ErrorCode.BAD_REQUEST;
+        };
+    }
+
+    private static String message(ErrorCode code, int status) {
+        return switch (code) {
+            case TOO_LARGE -> "the request line or a header is too long";
+            case INTERNAL -> "the request failed on this node; see the agent's log for the cause";
+            case BAD_REQUEST ->
+                status == 505 ? "this server supports only HTTP/1.1" : "the request is not valid HTTP/1.1";
+            default -> "the request cannot be served";
+        };
+    }
+}

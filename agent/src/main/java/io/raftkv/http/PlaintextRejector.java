@@ -1,0 +1,72 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
+
+/** A connection without TLS to a port that wants it. It gets one fixed answer; nothing that it sends is parsed. */
+final class PlaintextRejector extends AbstractConnection implements Connection.UpgradeTo {
+    /** To close a socket with unread data resets it, and a client that is still sending would lose the answer. */
+    private static final Duration LINGER = Duration.ofSeconds(2);
+
+    private static final int DISCARD_BYTES = 8192;
+    private static final byte[] ANSWER = answer();
+
+    private final Scheduler scheduler;
+    private final ByteBuffer discarded = BufferUtil.allocate(DISCARD_BYTES);
+
+    PlaintextRejector(Connector connector, EndPoint endPoint) {
+        super(endPoint, connector.getExecutor());
+        this.scheduler = connector.getScheduler();
+    }
+
+    private static byte[] answer() {
+        String body = new String(
+                ErrorBody.of(new ApiError(ApiError.SPEAKS_HTTPS, ErrorCode.BAD_REQUEST.name(), "none", null)),
+                StandardCharsets.UTF_8);
+        return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
+                        + "\r\nConnection: close\r\n\r\n" + body)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void onUpgradeTo(ByteBuffer beginning) {
+        BufferUtil.clear(beginning);
+    }
+
+    @Override
+    public void onOpen() {
+        super.onOpen();
+        EndPoint client = getEndPoint();
+        scheduler.schedule(client::close, LINGER);
+        Runnable written = () -> {
+            client.shutdownOutput();
+            fillInterested();
+        };
+        client.write(Callback.from(written, client::close), ByteBuffer.wrap(ANSWER));
+    }
+
+    @Override
+    public void onFillable() {
+        try {
+            BufferUtil.clear(discarded);
+            if (getEndPoint().fill(discarded) < 0) {
+                close();
+            } else {
+                fillInterested();
+            }
+        } catch (IOException gone) {
+            close();
+        }
+    }
+}

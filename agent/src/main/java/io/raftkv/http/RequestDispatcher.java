@@ -1,0 +1,129 @@
+package io.raftkv.http;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.auth.AuthException;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** Takes a request to its endpoint: route, limits, access, body. Never waits. */
+public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
+    private final ServerContext context;
+    private final RouteTable table;
+    private final AccessControl access;
+    private final InsecureClientLog unprotected;
+    private final AdmissionControl admission;
+    private final BodySizeLimit ofBody;
+    private final BodySizeLimit ofWaitingBody;
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+
+    public RequestDispatcher(
+            ServerContext context,
+            RouteTable table,
+            AccessControl access,
+            InsecureClientLog unprotected,
+            AdmissionControl admission,
+            long bodySizeBytesMax) {
+        this.context = context;
+        this.table = table;
+        this.access = access;
+        this.unprotected = unprotected;
+        this.admission = admission;
+        this.ofBody = new BodySizeLimit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
+        this.ofWaitingBody = bodySizeBytesMax < SessionApi.WAITING_VALUE_BYTES_MAX
+                ? ofBody
+                : new BodySizeLimit(SessionApi.WAITING_VALUE_BYTES_MAX, "a request with 'wait' may have");
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+        Exchange exchange = new Exchange(context, request, response, callback, requestId);
+        context.observer().started(exchange);
+        // While a request is being served its own time limit holds: a large snapshot takes longer than idleness may.
+        request.addIdleTimeoutListener(idle -> false);
+        try {
+            dispatch(exchange);
+        } catch (ApiException e) {
+            context.observer().rejected(e.code());
+            exchange.fail(e);
+        } catch (AuthException e) {
+            context.observer().unauthorized(exchange, e.failure());
+            exchange.error(
+                    e.failure().unauthenticated() ? ErrorCode.UNAUTHENTICATED : ErrorCode.FORBIDDEN,
+                    e.getMessage(),
+                    null);
+        } catch (RuntimeException e) {
+            exchange.fail(e);
+        }
+        return true;
+    }
+
+    private void dispatch(Exchange exchange) throws AuthException {
+        exchange.target(RawRequestTarget.parse(exchange.connection().target()));
+        Route route = route(exchange);
+        if (route == null) {
+            return;
+        }
+        exchange.route(route);
+        if (route.work() != EndpointExecution.PROBE) {
+            admission.check(exchange);
+        }
+        access.check(exchange, route);
+        unprotected.admitted(exchange);
+        if (route.work() != EndpointExecution.PROBE) {
+            admission.checkCapacity(exchange);
+            exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
+        }
+        if (route.body()) {
+            exchange.readBody(exchange.isParked() ? ofWaitingBody : ofBody, () -> serve(exchange));
+        } else {
+            serve(exchange);
+        }
+    }
+
+    private Route route(Exchange exchange) {
+        Map<String, Route> methods = table.at(exchange.target().path());
+        if (methods == null) {
+            exchange.error(
+                    ErrorCode.UNKNOWN_PATH,
+                    "there is no such path; api.md in the documentation of raftkv-agent lists all routes",
+                    null);
+            return null;
+        }
+        Route route = methods.get(exchange.method());
+        if (route == null) {
+            String allowed = String.join(", ", methods.keySet());
+            exchange.responseHeader(new HttpField(HttpHeader.ALLOW, allowed));
+            exchange.error(ErrorCode.METHOD_NOT_ALLOWED, "this path accepts only " + allowed, null);
+        }
+        return route;
+    }
+
+    private void serve(Exchange exchange) {
+        if (exchange.route().work() != EndpointExecution.IN_POOL) {
+            call(exchange);
+            return;
+        }
+        try {
+            context.pool().execute(() -> call(exchange));
+        } catch (RejectedExecutionException e) {
+            exchange.error(ErrorCode.OVERLOADED, "too many requests are waiting for a thread", null);
+        }
+    }
+
+    private static void call(Exchange exchange) {
+        try {
+            exchange.route().endpoint().serve(exchange);
+        } catch (RuntimeException e) {
+            exchange.fail(e);
+        }
+    }
+}

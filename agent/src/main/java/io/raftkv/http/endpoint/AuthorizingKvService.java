@@ -1,0 +1,135 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.http.QueryParameters;
+import io.raftkv.node.KvService;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.expiry.SessionService;
+import io.raftkv.node.watch.WatchHub;
+import io.raftkv.node.watch.WatchRequest;
+import io.raftkv.node.watch.WatchSink;
+import io.raftkv.node.watch.WatchSubscription;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.StoredValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The only way from an endpoint to the keys: nothing reaches one without naming who asks. Rights are checked before a key is
+ * looked up, so a refusal says nothing about it: these calls throw {@link ApiException} FORBIDDEN.
+ */
+public final class AuthorizingKvService {
+    static final String WATCHES_OFF = "watches and waiting requests are disabled on this node: watch.history is 0";
+    /** To watch when only the time matters. There is no key in it, so everybody may. */
+    static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
+
+    private final KvService kv;
+    private final SessionService sessions;
+    private final Optional<WatchHub> watches;
+
+    /** @param watches empty if they are switched off */
+    public AuthorizingKvService(KvService kv, SessionService sessions, Optional<WatchHub> watches) {
+        this.kv = kv;
+        this.sessions = sessions;
+        this.watches = watches;
+    }
+
+    CompletableFuture<Optional<StoredValue>> get(
+            Caller caller, Bytes key, ReadConsistency consistency, RequestTrace trace) {
+        if (!may(caller, Role.READ, key)) {
+            throw refusal(caller, "", Role.READ, "read", "");
+        }
+        return kv.get(key, consistency, trace);
+    }
+
+    /** @return a write that took effect, or a condition that failed */
+    CompletableFuture<CommandResult> write(
+            Caller caller, List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
+        requireWritable(caller, conditions, mutations);
+        if (!Mutation.areTimed(mutations)) {
+            return kv.write(conditions, mutations, trace);
+        }
+        return sessions.admit(caller, mutations, trace)
+                .thenCompose(admitted -> kv.write(conditions, mutations, trace))
+                .thenApply(result -> {
+                    if (result instanceof CommandResult.SessionGone gone) {
+                        throw SessionService.lost(gone.id());
+                    }
+                    return result;
+                });
+    }
+
+    /** A condition tells whether its key exists, so it is a read. */
+    void requireWritable(Caller caller, List<Condition> conditions, List<Mutation> mutations) {
+        if (caller.has(Role.WRITE)) {
+            return;
+        }
+        for (int i = 0; i < mutations.size(); i++) {
+            if (!may(caller, Role.WRITE, mutations.get(i).key())) {
+                throw refusal(caller, mutations.size() > 1 ? "operations[" + i + "]: " : "", Role.WRITE, "write", "");
+            }
+        }
+        for (int i = 0; i < conditions.size(); i++) {
+            if (!may(caller, Role.READ, conditions.get(i).key())) {
+                throw refusal(caller, "conditions[" + i + "]: ", Role.READ, "read", "");
+            }
+        }
+    }
+
+    CompletableFuture<ListPage> list(Caller caller, ListQuery query, ReadConsistency consistency) {
+        requireReadable(caller, query.range(), "list");
+        return kv.list(query, consistency);
+    }
+
+    /** See {@link SessionService#millisUntil}. */
+    long millisUntil(long deadline) {
+        return sessions.millisUntil(deadline);
+    }
+
+    /** See {@link WatchHub#revision}. @throws ApiException BAD_REQUEST if watches are switched off */
+    long watchedRevision() {
+        return watches.orElseThrow(() -> QueryParameters.bad(WATCHES_OFF)).revision();
+    }
+
+    /** @throws ApiException UNKNOWN_PATH if watches are off */
+    WatchSubscription watch(Caller caller, WatchRequest request, WatchSink receiver) {
+        if (!request.subject().range().equals(NO_KEY)) {
+            requireReadable(caller, request.subject().range(), "watch");
+        }
+        return watches.orElseThrow(() -> new ApiException(ErrorCode.UNKNOWN_PATH, WATCHES_OFF))
+                .open(request, receiver);
+    }
+
+    static boolean may(Caller caller, Role role, Bytes key) {
+        return caller.has(role)
+                || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
+    }
+
+    /** A range is never filtered: one that silently lacks keys would be taken for whole. */
+    private static void requireReadable(Caller caller, KeyRange asked, String verb) {
+        if (caller.has(Role.READ)) {
+            return;
+        }
+        List<String> prefixes = caller.prefixesOf(Role.READ);
+        if (prefixes.stream().noneMatch(prefix -> asked.equals(asked.intersect(KeyRange.prefix(Bytes.utf8(prefix)))))) {
+            throw refusal(caller, "", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
+        }
+    }
+
+    private static ApiException refusal(Caller caller, String where, Role role, String verb, String advice) {
+        List<String> prefixes = caller.prefixesOf(role);
+        String may = prefixes.isEmpty() ? "not " + verb : verb + " only below " + String.join(" or ", prefixes);
+        return new ApiException(ErrorCode.FORBIDDEN, where + "this token may " + may + advice);
+    }
+}

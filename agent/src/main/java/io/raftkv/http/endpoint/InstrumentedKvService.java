@@ -1,0 +1,162 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.Mutation;
+import io.raftkv.http.SlowOperationLog;
+import io.raftkv.metrics.ProposalFailure;
+import io.raftkv.metrics.RaftMetrics;
+import io.raftkv.metrics.StorageMetrics;
+import io.raftkv.metrics.StorageOperation;
+import io.raftkv.metrics.StorageOutcome;
+import io.raftkv.metrics.UsageCounters;
+import io.raftkv.node.KvService;
+import io.raftkv.node.ListPage;
+import io.raftkv.node.ListQuery;
+import io.raftkv.node.ReadConsistency;
+import io.raftkv.node.cluster.NotLeaderException;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.StoredValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Measures the operations on the key space. Requests that go to another node are counted there. */
+public final class InstrumentedKvService implements KvService {
+    private final KvService kv;
+    private final StorageMetrics storage;
+    private final RaftMetrics raft;
+    private final UsageCounters tally;
+    private final SlowOperationLog slow;
+
+    public InstrumentedKvService(
+            KvService kv, StorageMetrics storage, RaftMetrics raft, UsageCounters tally, SlowOperationLog slow) {
+        this.kv = kv;
+        this.storage = storage;
+        this.raft = raft;
+        this.tally = tally;
+        this.slow = slow;
+    }
+
+    @Override
+    public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
+        long start = System.nanoTime();
+        return kv.get(key, consistency, trace).whenComplete((found, failure) -> {
+            done(StorageOperation.GET, failure != null ? StorageOutcome.ERROR : outcome(found, trace), start);
+            record(trace);
+        });
+    }
+
+    private static StorageOutcome outcome(Optional<StoredValue> found, RequestTrace trace) {
+        if (found.isEmpty()) {
+            return StorageOutcome.NOT_FOUND;
+        }
+        return trace.isCacheHit() ? StorageOutcome.CACHE_HIT : StorageOutcome.CACHE_MISS;
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> write(
+            List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
+        long start = System.nanoTime();
+        raft.proposed();
+        CompletableFuture<CommandResult> result;
+        try {
+            result = kv.write(conditions, mutations, trace);
+        } catch (RuntimeException e) {
+            result = CompletableFuture.failedFuture(e);
+        }
+        return result.whenComplete((outcome, failure) -> {
+            StorageOperation operation = operation(conditions, mutations);
+            if (failure == null) {
+                raft.committed();
+                if (outcome instanceof CommandResult.Written written) {
+                    count(mutations, written);
+                }
+                done(operation, outcome(operation, outcome), start);
+                record(trace);
+                return;
+            }
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            raft.failed(reason(cause));
+            if (!(cause instanceof NotLeaderException)) {
+                done(operation, StorageOutcome.ERROR, start);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
+        long start = System.nanoTime();
+        return kv.list(query, consistency)
+                .whenComplete((page, failure) -> done(
+                        StorageOperation.LIST, failure == null ? StorageOutcome.SUCCESS : StorageOutcome.ERROR, start));
+    }
+
+    private void count(List<Mutation> mutations, CommandResult.Written written) {
+        for (int i = 0; i < mutations.size(); i++) {
+            if (mutations.get(i) instanceof Mutation.Put) {
+                tally.puts().increment();
+            } else if (written.mutations().get(i).existed()) {
+                tally.deletes().increment();
+            }
+        }
+    }
+
+    private static StorageOperation operation(List<Condition> conditions, List<Mutation> mutations) {
+        if (mutations.size() != 1 || conditions.size() > 1) {
+            return StorageOperation.BATCH;
+        }
+        if (!conditions.isEmpty()) {
+            return StorageOperation.CAS;
+        }
+        return mutations.get(0) instanceof Mutation.Put ? StorageOperation.PUT : StorageOperation.DELETE;
+    }
+
+    private static StorageOutcome outcome(StorageOperation operation, CommandResult result) {
+        if (!(result instanceof CommandResult.Written)) {
+            return StorageOutcome.CONFLICT;
+        }
+        return operation == StorageOperation.DELETE
+                        && result instanceof CommandResult.Written written
+                        && !written.mutations().get(0).existed()
+                ? StorageOutcome.NOT_FOUND
+                : StorageOutcome.SUCCESS;
+    }
+
+    private static ProposalFailure reason(Throwable cause) {
+        if (!(cause instanceof ApiException known)) {
+            return ProposalFailure.OTHER;
+        }
+        return switch (known.code()) {
+            case NO_LEADER -> ProposalFailure.NOT_LEADER;
+            case OUTCOME_UNKNOWN -> ProposalFailure.TIMEOUT;
+            case OVERLOADED -> ProposalFailure.QUEUE_FULL;
+            default -> ProposalFailure.OTHER;
+        };
+    }
+
+    private void done(StorageOperation operation, StorageOutcome outcome, long startNanos) {
+        long nanos = System.nanoTime() - startNanos;
+        storage.done(operation, outcome, nanos);
+        if (slow.isSlow(nanos)) {
+            storage.slow(operation);
+        }
+    }
+
+    private void record(RequestTrace trace) {
+        trace.forEach((part, nanos) -> {
+            switch (part) {
+                case QUORUM -> raft.commitTook(nanos);
+                case APPLY -> raft.applyTook(nanos);
+                case READ_INDEX -> raft.readIndexTook(nanos);
+                default -> {
+                    // The other parts have histograms where they happen, one observation per group commit.
+                }
+            }
+        });
+    }
+}

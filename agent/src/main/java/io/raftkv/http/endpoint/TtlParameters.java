@@ -1,0 +1,66 @@
+package io.raftkv.http.endpoint;
+
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.config.ValueParsers;
+import io.raftkv.http.QueryParameters;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads {@code ttl} and {@code session}, which are written alike in a query and in a batch. */
+final class TtlParameters {
+    static final String TTL = "ttl";
+    static final String SESSION = "session";
+
+    private TtlParameters() {}
+
+    /** @return {@code null} if the query asks for none */
+    static ExpiryPolicy of(QueryParameters query) {
+        return of(query.text(TTL), query.text(SESSION), "query parameter '%s'");
+    }
+
+    /** @param place how a message names one of the two, which stands for {@code %s} */
+    static ExpiryPolicy of(Optional<String> ttl, Optional<String> session, String place) {
+        if (ttl.isPresent() && session.isPresent()) {
+            throw QueryParameters.bad(place.replace("%s", TTL)
+                    + " cannot be combined with a session: a key expires either by its own TTL or with its session");
+        }
+        if (ttl.isPresent()) {
+            return new ExpiryPolicy.Ttl(
+                    ttl(ttl.get(), ExpiryPolicy.Ttl.MAX, "366d", place).toMillis());
+        }
+        return session.map(id -> new ExpiryPolicy.Session(session(id, place))).orElse(null);
+    }
+
+    static Duration ofSession(QueryParameters query) {
+        return query.text(TTL)
+                .map(text -> ttl(text, SessionApi.SESSION_TTL_MAX, "10m", "query parameter '%s'"))
+                .orElse(SessionApi.SESSION_TTL_DEFAULT);
+    }
+
+    static Optional<Long> session(QueryParameters query) {
+        return query.text(SESSION).map(id -> session(id, "query parameter '%s'"));
+    }
+
+    private static long session(String id, String place) {
+        if (!id.matches("[1-9][0-9]{0,17}")) {
+            throw QueryParameters.bad(
+                    place.replace("%s", SESSION) + " must be a session ID returned by POST /sessions");
+        }
+        return Long.parseLong(id);
+    }
+
+    private static Duration ttl(String text, Duration max, String maxInWords, String place) {
+        String wanted =
+                place.replace("%s", TTL) + " must be a duration from 1s to " + maxInWords + ", such as 30s or 5m";
+        try {
+            Duration ttl = ValueParsers.duration(text);
+            if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(max) > 0) {
+                throw QueryParameters.bad(wanted);
+            }
+            return ttl;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw QueryParameters.bad(wanted);
+        }
+    }
+}

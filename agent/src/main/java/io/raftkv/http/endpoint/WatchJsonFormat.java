@@ -1,0 +1,135 @@
+package io.raftkv.http.endpoint;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.kv.WatchLine;
+import io.raftkv.command.Bytes;
+import io.raftkv.node.watch.KeyChangeEvent;
+import io.raftkv.node.watch.KeyChangeKind;
+import io.raftkv.node.watch.WatchEncoder;
+import io.raftkv.node.watch.WatchResponse;
+import io.raftkv.node.watch.WatchTermination;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** News as {@link WatchLine} describes them, written without a mapper. */
+enum WatchJsonFormat implements WatchEncoder {
+    /** A stream: a line for each command, and lines of their own for a reset and for a bookmark without changes. */
+    LINES {
+        @Override
+        void write(Output out, WatchResponse news) throws IOException {
+            if (news.reset()) {
+                out.line(Optional.empty(), true, null);
+            }
+            List<KeyChangeEvent> changes = news.changes();
+            boolean marked = false;
+            for (int from = 0, to = 0; from < changes.size(); from = to) {
+                long bookmark = changes.get(from).bookmark();
+                while (to < changes.size() && changes.get(to).bookmark() == bookmark) {
+                    to++;
+                }
+                marked =
+                        bookmark != 0 && (to < changes.size() || news.bookmark().isPresent());
+                out.line(marked ? Optional.of(bookmark) : Optional.empty(), false, changes.subList(from, to));
+            }
+            if (!marked && news.bookmark().isPresent()) {
+                out.line(news.bookmark(), false, null);
+            }
+        }
+    },
+    /** A long poll. */
+    OBJECT {
+        @Override
+        void write(Output out, WatchResponse news) throws IOException {
+            out.line(news.bookmark(), news.reset(), news.changes());
+        }
+    };
+
+    abstract void write(Output out, WatchResponse news) throws IOException;
+
+    static byte[] lastLines(WatchTermination ending) {
+        String bookmark = ending.bookmark() == null
+                ? ""
+                : Json.text(new WatchLine(ending.bookmark(), null, null, null, null)) + "\n";
+        WatchLine line = new WatchLine(null, null, null, ending.code().name(), ending.message());
+        return (bookmark + Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public boolean isDivisible() {
+        return this == LINES;
+    }
+
+    @Override
+    public byte[] encode(WatchResponse news, boolean values) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
+            json.setRootValueSeparator(null);
+            write(new Output(json, bytes, values), news);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    record Output(JsonGenerator json, ByteArrayOutputStream bytes, boolean values) {
+        /** @param changes {@code null} for no such field */
+        void line(Optional<Long> bookmark, boolean reset, List<KeyChangeEvent> changes) throws IOException {
+            json.writeStartObject();
+            if (bookmark.isPresent()) {
+                json.writeNumberField("revision", bookmark.get());
+            }
+            if (reset) {
+                json.writeBooleanField("reset", true);
+            }
+            if (changes != null) {
+                json.writeArrayFieldStart("changes");
+                for (KeyChangeEvent change : changes) {
+                    change(change);
+                }
+                json.writeEndArray();
+            }
+            json.writeEndObject();
+            json.writeRaw('\n');
+        }
+
+        private void change(KeyChangeEvent change) throws IOException {
+            if (bytes.size() > ListEndpoint.PAGE_BYTES_MAX) {
+                throw new ApiException(
+                        ErrorCode.TOO_LARGE,
+                        "the response would exceed " + (ListEndpoint.PAGE_BYTES_MAX >> 20)
+                                + " MiB: watch fewer keys, or with values=false");
+            }
+            json.writeStartObject();
+            json.writeStringField("op", change.kind().isPut() ? "put" : "delete");
+            text("key", "key_encoding", change.key());
+            if (values && change.kind() == KeyChangeKind.PUT) {
+                text("value", "encoding", change.value());
+            } else if (values && change.kind() == KeyChangeKind.OMITTED) {
+                json.writeBooleanField("omitted", true);
+            }
+            json.writeNumberField("revision", change.revision());
+            if (change.previous() != 0) {
+                json.writeNumberField("previous", change.previous());
+            }
+            if (!change.kind().isPut() && change.kind() != KeyChangeKind.DELETE) {
+                json.writeStringField("cause", change.kind() == KeyChangeKind.EXPIRED ? "expired" : "session");
+            }
+            json.writeEndObject();
+        }
+
+        private void text(String field, String encodingField, Bytes content) throws IOException {
+            Optional<String> text = TextEncoding.text(content);
+            json.writeStringField(field, text.isPresent() ? text.get() : TextEncoding.base64(content));
+            if (text.isEmpty()) {
+                json.writeStringField(encodingField, TextEncoding.BASE64);
+            }
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package io.raftkv.http.server;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.access.AccessResponse;
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.auth.AuthFailure;
+import io.raftkv.auth.Authenticator;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.LimitsConfig;
+import io.raftkv.config.LoadedConfig;
+import io.raftkv.http.AccessControl;
+import io.raftkv.http.AdmissionControl;
+import io.raftkv.http.AgentAuditLog;
+import io.raftkv.http.ClientRateLimiter;
+import io.raftkv.http.ConnectionLimit;
+import io.raftkv.http.ForwardingMark;
+import io.raftkv.http.InFlightRequests;
+import io.raftkv.http.InsecureClientLog;
+import io.raftkv.http.JettyTls;
+import io.raftkv.http.JsonErrorHandler;
+import io.raftkv.http.LeaderClient;
+import io.raftkv.http.LeaderForwarder;
+import io.raftkv.http.OriginCheck;
+import io.raftkv.http.PortCertificates;
+import io.raftkv.http.RequestDispatcher;
+import io.raftkv.http.RequestRecorder;
+import io.raftkv.http.Route;
+import io.raftkv.http.RouteTable;
+import io.raftkv.http.ServerContext;
+import io.raftkv.http.SlowOperationLog;
+import io.raftkv.http.WriteFailureDetector;
+import io.raftkv.http.endpoint.AuditEndpoint;
+import io.raftkv.http.endpoint.AuthorizingKvService;
+import io.raftkv.http.endpoint.BackupEndpoint;
+import io.raftkv.http.endpoint.BatchEndpoint;
+import io.raftkv.http.endpoint.ClusterEndpoints;
+import io.raftkv.http.endpoint.ConfigEndpoint;
+import io.raftkv.http.endpoint.DrainEndpoints;
+import io.raftkv.http.endpoint.HealthCheckRunner;
+import io.raftkv.http.endpoint.HistoryEndpoint;
+import io.raftkv.http.endpoint.InstrumentedKvService;
+import io.raftkv.http.endpoint.KeyEndpoints;
+import io.raftkv.http.endpoint.LeaseEndpoints;
+import io.raftkv.http.endpoint.ListEndpoint;
+import io.raftkv.http.endpoint.LogLevelEndpoint;
+import io.raftkv.http.endpoint.MetricsEndpoint;
+import io.raftkv.http.endpoint.NodeEndpoints;
+import io.raftkv.http.endpoint.Routes;
+import io.raftkv.http.endpoint.SessionEndpoints;
+import io.raftkv.http.endpoint.TokenEndpoints;
+import io.raftkv.http.endpoint.WatchEndpoint;
+import io.raftkv.http.endpoint.WatchWriteScheduler;
+import io.raftkv.metrics.HttpMetrics;
+import io.raftkv.metrics.Metrics;
+import io.raftkv.metrics.MetricsCatalog;
+import io.raftkv.metrics.StorageMetrics;
+import io.raftkv.metrics.WatchMetrics;
+import io.raftkv.node.KvService;
+import io.raftkv.node.NodeService;
+import io.raftkv.node.cluster.LeaseService;
+import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.node.expiry.SessionService;
+import io.raftkv.node.member.ClusterService;
+import io.raftkv.node.watch.WatchHub;
+import io.raftkv.util.DaemonThreads;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Puts the parts of a server together; used once. */
+final class HttpServerAssembler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServerAssembler.class);
+    private static final long SWEEP_MILLIS = 100;
+    private static final long STUCK_LOOK_MILLIS = 500;
+    private static final long LEADER_WATCH_MILLIS = 1000;
+
+    private final AgentConfig config;
+    private final ConfigEndpoint configuration;
+    private final KvService kv;
+    private final SessionService sessions;
+    private final Optional<WatchHub> watches;
+    private final int streamsMax;
+    private final ClusterService cluster;
+    private final LeaseService leases;
+    private final TokenEndpoints tokens;
+    private final NodeService node;
+    private final HistoryEndpoint history;
+    private final PortCertificates certificates;
+    private final Metrics metrics;
+    private final List<AutoCloseable> parts = new ArrayList<>();
+    private final ScheduledThreadPoolExecutor timer = timer();
+    private final InFlightRequests inFlight;
+    private final DrainEndpoints drain;
+    private final SlowOperationLog slow;
+    private final ForwardingMark mark;
+    private final AgentAuditLog audit;
+    private final WriteFailureDetector failingWrites;
+    private final InsecureClientLog unprotected;
+
+    HttpServerAssembler(
+            LoadedConfig loaded, EndpointServices services, PortCertificates certificates, Metrics metrics) {
+        this.config = loaded.config();
+        this.configuration = new ConfigEndpoint(loaded);
+        this.kv = services.kv();
+        this.sessions = services.sessions();
+        this.watches = services.watches();
+        this.streamsMax =
+                JettySetup.streamsMax(config.watch(), Runtime.getRuntime().maxMemory());
+        this.cluster = services.cluster();
+        this.leases = services.leases();
+        this.tokens = new TokenEndpoints(services.tokens());
+        this.node = services.node();
+        this.history = new HistoryEndpoint(services.chronicle());
+        this.certificates = certificates;
+        this.metrics = metrics;
+        this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);
+        this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
+        this.failingWrites =
+                new WriteFailureDetector(() -> node.ready().status().equals("ready"));
+        this.slow = new SlowOperationLog(config.log().slowThreshold());
+        this.mark = ForwardingMark.of(config.auth().clusterTokens());
+        this.unprotected = new InsecureClientLog(config, System::nanoTime);
+        this.audit = config.audit().enabled()
+                ? new AgentAuditLog(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
+                : null;
+    }
+
+    /** What has to be closed after the server, also when its start failed half-way. */
+    List<AutoCloseable> parts() {
+        return parts;
+    }
+
+    ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator) throws IOException {
+        LimitsConfig limits = config.limits();
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long bodyBytesMax = JettySetup.bodyBytesMax(limits.maxRequestSizeBytes(), heapBytes);
+        if (bodyBytesMax < limits.maxRequestSizeBytes()) {
+            LOG.warn(
+                    "limits.max_request_size needs more limits.memory, larger requests get 413 bytes={}", bodyBytesMax);
+        }
+        RouteTable table = new RouteTable(routes());
+        registerGauges();
+
+        LeaderClient client = LeaderClient.start(
+                pool,
+                certificates.http().map(JettyTls::client).orElse(null),
+                new PeerConnectionPolicy(config, authenticator::isCurrent),
+                mark,
+                limits.requestTimeout(),
+                JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
+        parts.add(client);
+        LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
+        cluster.onNewLeader(forwarder::wake);
+        ServerContext context = new ServerContext(
+                node,
+                pool,
+                recorder(table),
+                JettySetup.bodyBudget(bodyBytesMax, heapBytes),
+                JettySetup.answerBudget(bodyBytesMax),
+                forwarder);
+
+        ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
+        int socketsMax = JettySetup.socketsMax(limits.maxConnections(), watches.isPresent() ? streamsMax : 0);
+        ConnectionLimit connections =
+                new ConnectionLimit(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
+        connections.register(metrics);
+        connector.addBean(connections);
+        connector.addBean(unprotected);
+        server.addConnector(connector);
+        server.addBean(new NetworkConnectionLimit(socketsMax, connector));
+        AdmissionControl admission = new AdmissionControl(
+                inFlight, connections, new ClientRateLimiter(limits.rateLimitPerSecond(), System::nanoTime), mark);
+        AccessControl access = new AccessControl(
+                authenticator,
+                config.auth().anonymousAdmin(),
+                new OriginCheck(config.server().names(), this::ownUrls),
+                new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
+        server.setHandler(new RequestDispatcher(context, table, access, unprotected, admission, bodyBytesMax));
+        server.setErrorHandler(new JsonErrorHandler(context));
+        startTimer(connections);
+        return connector;
+    }
+
+    private Stream<String> ownUrls() {
+        Stream<String> members = Stream.of(cluster)
+                .flatMap(view -> view.nodes().nodes().stream())
+                .map(NodeView::http);
+        return Stream.concat(Stream.of(config.server().advertiseHttp()), members)
+                .filter(Objects::nonNull);
+    }
+
+    private List<Route> routes() {
+        int keySizeBytesMax = config.limits().maxKeySizeBytes();
+        AuthorizingKvService measured = new AuthorizingKvService(
+                new InstrumentedKvService(
+                        kv,
+                        new StorageMetrics(metrics, config.cache().enabled()),
+                        metrics.raft(),
+                        metrics.tally(),
+                        slow),
+                sessions,
+                watches);
+        WatchWriteScheduler turns = new WatchWriteScheduler();
+        WatchMetrics watchMetrics = new WatchMetrics(
+                metrics,
+                inFlight::parked,
+                () -> watches.map(WatchHub::historyRevisions).orElse(0L));
+        HealthCheckRunner health = new HealthCheckRunner("health", this::health, "degraded");
+        parts.add(health);
+        HealthCheckRunner readiness = new HealthCheckRunner("ready", node::ready, "not ready");
+        parts.add(readiness);
+
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(Routes.data(
+                new KeyEndpoints(measured, turns, keySizeBytesMax),
+                new ListEndpoint(measured),
+                new BatchEndpoint(measured, keySizeBytesMax),
+                new WatchEndpoint(measured, turns, watchMetrics, keySizeBytesMax)));
+        SessionEndpoints ofSessions = new SessionEndpoints(sessions);
+        ofSessions.register(metrics);
+        routes.addAll(Routes.sessions(ofSessions));
+        routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
+        routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
+        routes.addAll(Routes.tokens(tokens));
+        routes.addAll(Routes.access(exchange -> exchange.answerJson(200, access())));
+        routes.addAll(Routes.drain(drain));
+        BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
+        parts.add(backup);
+        routes.addAll(Routes.backup(backup));
+        routes.addAll(Routes.audit(new AuditEndpoint(node.nodeId(), audit)));
+        routes.addAll(Routes.diagnosis(history, NodeEndpoints::threads));
+        routes.addAll(Routes.node(
+                new NodeEndpoints(node, health, readiness, metrics.snapshots()),
+                new LogLevelEndpoint(),
+                configuration,
+                new MetricsEndpoint(metrics),
+                config.auth()));
+        return routes;
+    }
+
+    private AccessResponse access() {
+        return new AccessResponse(node.nodeId(), certificates.inUse(), unprotected.list(), unprotected.watchedMillis());
+    }
+
+    /** The node's own, and what an operator should know though the node is well. */
+    private HealthResponse health() {
+        HealthResponse own = node.health();
+        List<HealthProblem> problems = new ArrayList<>(own.problems());
+        if (audit != null) {
+            audit.problem().ifPresent(problems::add);
+        }
+        failingWrites.problem().ifPresent(problems::add);
+        problems.addAll(certificates.problems());
+        if (problems.size() == own.problems().size()) {
+            return own;
+        }
+        String status = own.status().equals("healthy") ? "degraded" : own.status();
+        return HealthResponse.of(status, own.nodeId(), problems, own.votes());
+    }
+
+    private RequestRecorder recorder(RouteTable table) {
+        return new RequestRecorder(
+                inFlight,
+                slow,
+                config.log().access(),
+                new HttpMetrics(metrics, inFlight::count, AuthFailure.labels()),
+                metrics.tally(),
+                audit,
+                failingWrites,
+                table.routes());
+    }
+
+    private void registerGauges() {
+        NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
+        metrics.gauge(MetricsCatalog.TOKEN_EXPIRY, tokens::firstExpirySeconds);
+        certificates.register(metrics);
+    }
+
+    private static ScheduledThreadPoolExecutor timer() {
+        ThreadFactory threads = DaemonThreads.named("http-timer");
+        // After the end of the server, nobody waits for anything.
+        return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    private void startTimer(ConnectionLimit connections) {
+        every(SWEEP_MILLIS, inFlight::sweep);
+        every(STUCK_LOOK_MILLIS, () -> connections.closeStuck(config.limits().requestTimeout()));
+        every(STUCK_LOOK_MILLIS, connections::closeIdle);
+        every(WriteFailureDetector.INTERVAL.toMillis(), failingWrites::check);
+        every(LEADER_WATCH_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::look);
+        parts.add(() -> {
+            timer.shutdownNow();
+            if (audit != null) {
+                audit.close();
+            }
+        });
+    }
+
+    private void every(long millis, Runnable task) {
+        // An exception would end a periodic task for good.
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("http timer task failed", e);
+            }
+        };
+        timer.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+}

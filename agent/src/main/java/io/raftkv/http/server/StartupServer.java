@@ -1,0 +1,155 @@
+package io.raftkv.http.server;
+
+import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Json;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.http.Exchange;
+import io.raftkv.http.JettyTls;
+import io.raftkv.http.RawTargetConnection;
+import io.raftkv.http.RequestIdGenerator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectableChannel;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.SelectorManager;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IO;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers on the HTTP port while a node waits for others before it can start: {@code /health} and {@code /ready} say
+ * with 503 what for, and everything else is refused as not ready. It ends before {@link HttpServer} begins.
+ */
+public final class StartupServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupServer.class);
+    private static final String RETRY_AFTER_SECONDS = "1";
+
+    private final AgentConfig config;
+    private final Optional<JettyTls> tls;
+    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+    private final AcceptedChannels accepted = new AcceptedChannels();
+    private volatile HealthResponse saying;
+    private Server server;
+
+    /** Listens only once there is something to say. */
+    public StartupServer(AgentConfig config, Optional<JettyTls> tls) {
+        this.config = config;
+        this.tls = tls;
+    }
+
+    /**
+     * From now on this is the answer.
+     *
+     * @param status one word
+     * @throws IOException if the port cannot be bound
+     * @throws InterruptedException if the process is to end
+     */
+    public void say(String status, String reason) throws IOException, InterruptedException {
+        saying = HealthResponse.of(
+                status, config.raft().nodeId(), List.of(new HealthProblem(HealthProblem.STARTING, reason)), false);
+        if (server == null) {
+            server = listening();
+        }
+    }
+
+    private Server listening() throws IOException, InterruptedException {
+        QueuedThreadPool pool = JettySetup.threadPool();
+        Server created = new Server(pool);
+        try {
+            // Jetty ends an acceptor by interrupting it. The JDK then forgets a connection that it has just accepted,
+            // which stays open and unanswered for as long as the process lives.
+            ServerConnector connector = JettySetup.connector(created, config, tls, 0);
+            connector.addBean(accepted);
+            created.addConnector(connector);
+            created.setHandler(new NotReadyHandler());
+            created.setStopTimeout(0);
+            created.start();
+            return created;
+        } catch (InterruptedException e) {
+            stop(created);
+            throw e;
+        } catch (Exception e) {
+            stop(created);
+            throw e instanceof IOException io ? io : new IOException("cannot start the HTTP interface: " + e, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (server != null) {
+            stop(server);
+            server = null;
+        }
+    }
+
+    private void stop(Server server) {
+        try {
+            server.stop();
+        } catch (Exception e) {
+            LOG.warn("http server of a waiting node did not stop cleanly cause={}", e.toString());
+        }
+        accepted.channels.forEach(IO::close);
+    }
+
+    /** Jetty closes the connections that it has set up, but not one that came while it was stopping. */
+    private static final class AcceptedChannels implements SelectorManager.AcceptListener {
+        private final Set<SelectableChannel> channels = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public void onAccepting(SelectableChannel channel) {
+            channels.add(channel);
+        }
+
+        @Override
+        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+            channels.remove(channel);
+        }
+
+        @Override
+        public void onClosed(SelectableChannel channel) {
+            channels.remove(channel);
+        }
+    }
+
+    /** The same to everybody: a node without a cluster has nobody whose rights it could check. */
+    private final class NotReadyHandler extends Handler.Abstract.NonBlocking {
+        @Override
+        public boolean handle(Request request, Response response, Callback callback) throws IOException {
+            HealthResponse now = saying;
+            RawTargetConnection connection =
+                    (RawTargetConnection) request.getConnectionMetaData().getConnection();
+            String path = connection.target().replaceFirst("\\?.*", "");
+            String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+            Object body = "/health".equals(path) || "/ready".equals(path)
+                    ? now
+                    : new ApiError(
+                            "this node is " + now.status() + ": "
+                                    + now.reasons().get(0),
+                            ErrorCode.NOT_READY.name(),
+                            requestId,
+                            null);
+            byte[] content = Json.mapper().writeValueAsBytes(body);
+            response.setStatus(ErrorCode.NOT_READY.httpStatus());
+            response.getHeaders().put(Exchange.JSON);
+            response.getHeaders().put(Exchange.REQUEST_ID, requestId);
+            response.getHeaders().put(HttpHeader.RETRY_AFTER, RETRY_AFTER_SECONDS);
+            response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);
+            response.write(true, ByteBuffer.wrap(content), callback);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftkv.main;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Jwts;
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigSources;
+import io.raftkv.config.InvalidConfigException;
+import io.raftkv.http.JettyTls;
+import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.restart.CoordinatedRestart;
+import io.raftkv.restart.RestartClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkv-agent in-turn}. */
+@Command(
+        name = "in-turn",
+        description = {
+            "Restart this host's agent when the cluster can tolerate its absence.",
+            "Waits until a restart is safe, then runs the given command. If the wait times out, exits"
+                    + " with code 6 without running the command."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"})
+final class CoordinatedRestartCommand implements Callable<Integer> {
+    /** Signed anew for each request; long enough for clocks that differ. */
+    private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--pid", required = true, paramLabel = "PID", description = "Process ID of the running agent.")
+    private long pid;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "5m",
+            description = "How long to wait until a restart is safe (default: ${DEFAULT-VALUE}).")
+    private Duration wait;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    private boolean help;
+
+    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "The command that restarts the agent.")
+    private List<String> command;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try {
+            return restart(new ProcessBuilder(command).inheritIO()).value();
+        } catch (InvalidConfigException e) {
+            e.problems().forEach(problem -> say(problem.toString()));
+            say("the agent was not restarted, because it would not start with this configuration");
+            return AgentExitCode.REFUSED.value();
+        } catch (AccessDeniedException e) {
+            say("cannot read " + e.getFile() + ": run this as root");
+        } catch (IOException e) {
+            say(e.getMessage());
+        }
+        return AgentExitCode.FAILURE.value();
+    }
+
+    private AgentExitCode restart(ProcessBuilder restart)
+            throws IOException, InterruptedException, InvalidConfigException {
+        Optional<ConfigSources> sources = sourcesOfRunningAgent();
+        if (sources.isEmpty()) {
+            return CoordinatedRestart.atOnce(restart);
+        }
+        AgentConfig config = ConfigLoader.load(sources.get()).config();
+        String node = config.raft().nodeId();
+        boolean signs = config.auth().enabled()
+                && new PeerConnectionPolicy(config, () -> true)
+                        .showsSecretsTo(config.server().advertiseHttp());
+        Optional<Jwts> jwts = signs ? Optional.of(Agent.jwts(config)) : Optional.empty();
+        RestartClient agents = new RestartClient(
+                Agent.startedClient(JettyTls.of(config)),
+                () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
+        return new CoordinatedRestart(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
+    }
+
+    /**
+     * Its own arguments and variables: they have what any drop-in of its unit adds, and the secret that is in force.
+     *
+     * @return empty if no agent runs as that process, or only its launcher so far
+     */
+    private Optional<ConfigSources> sourcesOfRunningAgent() throws IOException {
+        List<String> words = ofProcess("cmdline");
+        int main = words.indexOf(Main.class.getName());
+        if (main < 0) {
+            return Optional.empty();
+        }
+        Map<String, String> environment = new HashMap<>();
+        for (String variable : ofProcess("environ")) {
+            int equals = variable.indexOf('=');
+            if (equals > 0) {
+                environment.put(variable.substring(0, equals), variable.substring(equals + 1));
+            }
+        }
+        String[] arguments = words.subList(main + 1, words.size()).toArray(String[]::new);
+        return Optional.of(
+                CommandLine.populateCommand(new AgentCommand(), arguments).sources(environment));
+    }
+
+    private List<String> ofProcess(String file) throws IOException {
+        try {
+            byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(pid), file));
+            return List.of(new String(bytes, StandardCharsets.UTF_8).split("\0"));
+        } catch (NoSuchFileException ended) {
+            return List.of();
+        }
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println("raftkv-agent: " + line);
+    }
+}

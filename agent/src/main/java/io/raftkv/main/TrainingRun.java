@@ -1,0 +1,216 @@
+package io.raftkv.main;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.Role;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigSources;
+import io.raftkv.config.InvalidConfigException;
+import io.raftkv.config.LoadedConfig;
+import io.raftkv.history.HistoryRecorder;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.tls.CertificateGenerator;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.util.DaemonThreads;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/**
+ * An agent's ordinary day, played in one process on data that is thrown away, so that the JVM can record which classes
+ * it loads and which code it has to compile ({@code class-archive}). First this process's own agent works, alone and
+ * open. Then three more form a cluster. That has TLS and a secret of its own, because any user of the machine can reach
+ * loopback.
+ */
+final class TrainingRun {
+    private static final String LOOPBACK = LoopbackClient.ADDRESS;
+    private static final int MEMBERS = 3;
+    private static final int CLIENTS = 32;
+    private static final int KEYS = 20_000;
+    private static final String VALUE = "v".repeat(200);
+    /** Long, because a rehearsal gets only the processor time that nobody else wants. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+    private static final List<String> PAGES = List.of(
+            "/ready",
+            "/health",
+            "/version",
+            "/stats",
+            "/metrics",
+            "/cluster/nodes",
+            "/cluster/leader",
+            "/keys?prefix=key1&limit=10",
+            "/admin/hash",
+            "/admin/wal",
+            "/admin/config");
+
+    private final Path directory;
+    private final BuildInfo build;
+    private final Consumer<Throwable> fatal;
+
+    /** @param directory for the files of the cluster; made here, and deleted by the caller */
+    TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> fatal) {
+        this.directory = directory;
+        this.build = build;
+        this.fatal = fatal;
+    }
+
+    /** @throws IOException if an agent does not do what it is asked for */
+    void play(Agent alone, AgentTrainingScope extent)
+            throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
+        everything(alone, "");
+        load(alone, "", extent.requests);
+        if (extent != AgentTrainingScope.NODE) {
+            alone.stop("the warm-up run is in progress", Duration.ZERO);
+            playCluster(extent.requests / 4 + 1);
+        }
+    }
+
+    private void playCluster(int requests)
+            throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
+        writeCredentials();
+        String secret = UUID.randomUUID().toString();
+        List<Agent> members = new ArrayList<>();
+        String token = "";
+        for (int number = 1; number <= MEMBERS; number++) {
+            LoadedConfig config =
+                    member("node" + number, secret, members.stream().findFirst());
+            token = Agent.jwts(config.config()).sign("rehearsal", Role.ADMIN, Duration.ofDays(1));
+            HistoryRecorder chronicle =
+                    new HistoryRecorder(config.config().storage().dataDir(), Optional.empty());
+            members.add(Agent.start(config, false, build, chronicle, fatal));
+            require(members.get(number - 1), token, "GET /ready", "");
+        }
+        Agent first = members.get(0);
+        everything(members.get(1), token);
+        load(first, token, requests);
+        require(first, token, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
+        load(first, token, requests / 2 + 1); // which now forwards
+    }
+
+    /** Each kind of request that programs and monitors send, once. */
+    private static void everything(Agent agent, String token) throws IOException {
+        require(agent, token, "PUT /keys/key", VALUE);
+        require(agent, token, "GET /keys/key?wait=1s", "");
+        require(agent, token, "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"key\"}]}");
+        String session = Json.mapper()
+                .readTree(require(agent, token, "POST /sessions?ttl=10m", ""))
+                .path("session")
+                .asText();
+        require(agent, token, "PUT /sessions?session=" + session, "");
+        require(agent, token, "DELETE /sessions?session=" + session, "");
+        require(agent, token, "POST /admin/snapshot", "");
+        for (String page : PAGES) {
+            require(agent, token, "GET " + page, "");
+        }
+    }
+
+    /** Asks until it succeeds. @return the body of the answer */
+    private static String require(Agent agent, String token, String request, String body) throws IOException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try (LoopbackClient client = new LoopbackClient(agent.port(), token)) {
+                LoopbackResponse answer = client.send(request, body);
+                if (answer.isSuccess()) {
+                    return answer.body();
+                }
+                if (answer.status() / 100 == 4 && answer.status() != 409 || System.nanoTime() - end > 0) {
+                    throw new IOException(request + " returned " + answer.status() + " " + answer.body());
+                }
+            }
+            AgentProcess.sleep(ASK_AGAIN);
+        }
+    }
+
+    private static void load(Agent agent, String token, int requests) throws IOException, InterruptedException {
+        Callable<Void> client = () -> {
+            try (LoopbackClient connection = new LoopbackClient(agent.port(), token)) {
+                for (int sent = 0; sent * CLIENTS < requests; sent++) {
+                    String key = " /keys/key" + ThreadLocalRandom.current().nextInt(KEYS);
+                    switch (sent % 16) {
+                        case 1, 5, 9, 13 -> connection.send("GET" + key, "");
+                        case 2 -> connection.send("DELETE" + key, "");
+                        default -> connection.send("PUT" + key, VALUE);
+                    }
+                }
+            }
+            return null;
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS, DaemonThreads.named("raftkv-rehearsal"));
+        try {
+            for (Future<Void> done : threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
+                done.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("a client failed: " + e.getCause(), e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private void writeCredentials() throws IOException {
+        Files.createDirectory(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Instant now = Instant.now();
+        CertificateGenerator maker =
+                new CertificateGenerator(now.minus(Duration.ofHours(1)), now.plus(Duration.ofDays(90)));
+        IssuedCertificate authority = maker.authority("rehearsal");
+        Files.writeString(directory.resolve("ca.pem"), PemFiles.text(authority.certificate()));
+        Files.writeString(
+                directory.resolve("node.pem"),
+                maker.node(authority, "node", List.of(LOOPBACK)).pem());
+    }
+
+    /** Neither the environment nor a file has a say: they describe this machine's real node. */
+    private LoadedConfig member(String id, String secret, Optional<Agent> founder)
+            throws IOException, InvalidConfigException {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("server.http_addr", freeAddress());
+        settings.put("storage.data_dir", directory.resolve(id).toString());
+        settings.put("storage.reserve", "0");
+        settings.put("wal.segment_size", "4MiB");
+        settings.put("limits.memory", "256MiB");
+        settings.put("raft.enabled", "true");
+        settings.put("raft.node_id", id);
+        settings.put("raft.raft_addr", freeAddress());
+        settings.put("raft.election_timeout", "500ms");
+        founder.ifPresentOrElse(
+                agent -> settings.put("raft.join_addr", "https://" + LOOPBACK + ":" + agent.port()),
+                () -> settings.put("raft.bootstrap", "true"));
+        settings.put("auth.enabled", "true");
+        settings.put("tls.plain", "accepted");
+        for (String port : List.of("tls.", "raft.tls.")) {
+            settings.put(port + "enabled", "true");
+            settings.put(port + "ca", directory.resolve("ca.pem").toString());
+            settings.put(port + "certificate", directory.resolve("node.pem").toString());
+            settings.put(port + "key", directory.resolve("node.pem").toString());
+        }
+        return ConfigLoader.load(new ConfigSources(settings, Map.of("RAFTKV_JWT_SECRET", secret), Optional.empty()));
+    }
+
+    private static String freeAddress() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
+            return LOOPBACK + ":" + socket.getLocalPort();
+        }
+    }
+}

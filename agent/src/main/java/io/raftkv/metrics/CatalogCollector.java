@@ -1,0 +1,35 @@
+package io.raftkv.metrics;
+
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.MetricType;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import java.util.Set;
+
+/** Tells Prometheus' registry of a metric what the catalogue says of it. */
+abstract class CatalogCollector implements Collector {
+    final MetricsCatalog definition;
+
+    CatalogCollector(MetricsCatalog definition) {
+        this.definition = definition;
+    }
+
+    @Override
+    public String getPrometheusName() {
+        return definition.metric();
+    }
+
+    @Override
+    public MetricType getMetricType() {
+        return MetricType.valueOf(definition.kind().name());
+    }
+
+    @Override
+    public Set<String> getLabelNames() {
+        return Set.copyOf(definition.labels());
+    }
+
+    @Override
+    public MetricMetadata getMetadata() {
+        return new MetricMetadata(definition.metric(), definition.help());
+    }
+}

@@ -1,0 +1,56 @@
+package io.raftkv.metrics;
+
+import java.util.Arrays;
+
+/** What a histogram held at one moment, or gained between two. */
+public final class HistogramCounts {
+    public static final HistogramCounts NONE = new HistogramCounts(new long[0], new long[0]);
+
+    private final long[] bounds;
+    /** One more than bounds: the last bucket has no upper one. */
+    private final long[] counts;
+
+    HistogramCounts(long[] bounds, long[] counts) {
+        this.bounds = bounds;
+        this.counts = counts;
+    }
+
+    public long count() {
+        return Arrays.stream(counts).sum();
+    }
+
+    /** @param other with the same buckets, or {@link #NONE} */
+    public HistogramCounts and(HistogramCounts other) {
+        return with(other, 1);
+    }
+
+    /** @param earlier of the same histogram, or {@link #NONE} */
+    public HistogramCounts since(HistogramCounts earlier) {
+        return with(earlier, -1);
+    }
+
+    /**
+     * Estimated within its bucket as Prometheus does it, so that both show the same figure.
+     *
+     * @return in the unit of the observations; 0 if there are none
+     */
+    public long percentile(double fraction) {
+        double rank = fraction * count();
+        for (int i = 0; i < counts.length; i++) {
+            if (counts[i] > 0 && rank <= counts[i]) {
+                long lower = i == 0 ? 0 : bounds[i - 1];
+                return i == bounds.length ? lower : lower + Math.round((bounds[i] - lower) * (rank / counts[i]));
+            }
+            rank -= counts[i];
+        }
+        return 0;
+    }
+
+    private HistogramCounts with(HistogramCounts other, int sign) {
+        long[] result = counts.clone();
+        for (int i = 0; i < Math.min(counts.length, other.counts.length); i++) {
+            result[i] += sign * other.counts[i];
+        }
+        return new HistogramCounts(bounds, result);
+    }
+}

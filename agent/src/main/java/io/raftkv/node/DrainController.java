@@ -1,0 +1,97 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.member.LeadershipTransfer;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes this node out of service without stopping it: it is not ready, refuses data requests, and does not lead if
+ * another voter can. It still votes and keeps its copy of the log. This lasts until {@link #end} or until the process
+ * ends; after a restart, the node serves.
+ */
+final class DrainController {
+    private static final Logger log = LoggerFactory.getLogger(DrainController.class);
+
+    private final NodeIdentity self;
+    private final ServingGate gate;
+    private final LeadershipTransfer transfer;
+    private final LeaderExecutor duties;
+    private boolean asked;
+    private boolean stopping;
+
+    DrainController(NodeIdentity self, ServingGate gate, LeadershipTransfer transfer, LeaderExecutor duties) {
+        this.self = self;
+        this.gate = gate;
+        this.transfer = transfer;
+        this.duties = duties;
+    }
+
+    /**
+     * Starts or continues a drain; may be called again. Completes when this node no longer leads, or when no other node
+     * can take over. If no node took over in time, the drain does not fail: it tries again for as long as it lasts.
+     */
+    CompletableFuture<Void> begin() {
+        synchronized (this) {
+            if (!asked) {
+                log.info("drain started");
+            }
+            asked = true;
+            gate.close(
+                    NotServingReason.DRAINING,
+                    new HealthProblem(
+                            HealthProblem.DRAINING,
+                            self.nodeId() + " is drained: use another node, or undrain this one"));
+        }
+        return duties.submit(() -> {
+            tryToKeepLeadershipAway();
+            return null;
+        });
+    }
+
+    /** The process is about to stop: from now on, nothing opens the gate again. */
+    synchronized void forStop() {
+        stopping = true;
+        gate.close(
+                NotServingReason.DRAINING,
+                new HealthProblem(HealthProblem.DRAINING, "this node is stopping: use another one"));
+    }
+
+    /** @throws ApiException NOT_READY when the process is about to stop */
+    synchronized void end() {
+        if (stopping) {
+            throw new ApiException(ErrorCode.NOT_READY, self.nodeId() + " is stopping and cannot serve again");
+        }
+        if (asked) {
+            log.info("drain ended");
+        }
+        asked = false;
+        gate.open(NotServingReason.DRAINING);
+    }
+
+    /** Called regularly by {@link LeaderExecutor}, because an election may bring leadership back here. */
+    void keepLeadershipAway() {
+        if (isAsked()) {
+            transfer.awayFromHere();
+        }
+    }
+
+    private void tryToKeepLeadershipAway() {
+        try {
+            keepLeadershipAway();
+        } catch (ApiException e) {
+            log.warn("drain continues, but this node is still the leader reason={}", e.getMessage());
+        }
+    }
+
+    private synchronized boolean isAsked() {
+        return asked;
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandResult;
+import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.node.cluster.NotLeaderException;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.cluster.TtlFeatureGate;
+import io.raftkv.node.expiry.LeaderOperations;
+import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.raft.RaftEngine;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** This node as expiry and sessions see it. */
+record ExpiryNodeAdapter(
+        RaftEngine engine,
+        ServingGate gate,
+        LeaderTracker leadership,
+        ThrottledReadIndex rounds,
+        CommandWriter writer,
+        TtlFeatureGate formats,
+        Supplier<Optional<ApiException>> room)
+        implements LeaderOperations {
+
+    @Override
+    public Optional<ApiException> refusal() {
+        return gate.refusal().or(formats::refusal).or(leadership::notLeader);
+    }
+
+    @Override
+    public Optional<ApiException> shortage() {
+        return room.get();
+    }
+
+    /** A round succeeds on a follower too. It was this leader's if the node leads in the same term afterwards. */
+    @Override
+    public CompletableFuture<?> confirm(long term) {
+        return rounds.join().handle((index, failure) -> {
+            if (!engine.leadsIn(term)) {
+                throw new NotLeaderException(Optional.empty());
+            }
+            if (failure != null) {
+                throw new ApiException(
+                        leadership.readFailure(failure).code(),
+                        "this node cannot confirm that it is the leader: try again, or use another node");
+            }
+            return index;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> raiseFormats(String caller) {
+        return formats.raise(caller);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> submit(Command command) {
+        return writer.submit(command, new RequestTrace());
+    }
+}

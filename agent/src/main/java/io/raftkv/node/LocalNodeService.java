@@ -1,0 +1,205 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.node.CompactResponse;
+import io.raftkv.api.node.HashResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.SnapshotResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.api.node.WalResponse;
+import io.raftkv.command.StateHeader;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.fencing.DivergenceDetector;
+import io.raftkv.node.member.ClusterView;
+import io.raftkv.raft.DiskStall;
+import io.raftkv.raft.EngineRole;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.raft.RaftEngine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** {@link NodeService} of a running node. Nothing here waits for the log or for another node. */
+final class LocalNodeService implements NodeService {
+    /** A node further behind the commit index that it knows is still catching up. */
+    private static final long LAG_ENTRIES_MAX = 1000;
+
+    private final NodeIdentity self;
+    private final RaftEngine engine;
+    private final Supplier<StateHeader> state;
+    private final ClusterView view;
+    private final ServingGate gate;
+    private final DivergenceDetector hashes;
+    private final Supplier<List<HealthProblem>> storageProblems;
+    private final StatsCollector figures;
+    private final ManualSnapshots snapshots;
+    private final BackupService backups;
+    private final DrainController draining;
+    private final SpaceReclaimer reclaimer;
+    private final Supplier<VersionResponse> version;
+
+    LocalNodeService(
+            NodeIdentity self,
+            RaftEngine engine,
+            Supplier<StateHeader> state,
+            ClusterView view,
+            ServingGate gate,
+            DivergenceDetector hashes,
+            Supplier<List<HealthProblem>> storageProblems,
+            StatsCollector figures,
+            ManualSnapshots snapshots,
+            BackupService backups,
+            DrainController draining,
+            SpaceReclaimer reclaimer,
+            Supplier<VersionResponse> version) {
+        this.self = self;
+        this.engine = engine;
+        this.state = state;
+        this.view = view;
+        this.gate = gate;
+        this.hashes = hashes;
+        this.storageProblems = storageProblems;
+        this.figures = figures;
+        this.snapshots = snapshots;
+        this.backups = backups;
+        this.draining = draining;
+        this.reclaimer = reclaimer;
+        this.version = version;
+    }
+
+    @Override
+    public HealthResponse health() {
+        List<HealthProblem> problems = new ArrayList<>(gate.problems(true));
+        EngineStatus status = engine.status();
+        if (problems.isEmpty() && status.leader().isEmpty()) {
+            problems.add(
+                    new HealthProblem(HealthProblem.NO_LEADER, "no leader: reads and writes wait for an election"));
+        }
+        hashes.alarm().ifPresent(problems::add);
+        problems.addAll(storageProblems.get());
+        // A fenced node's engine may still be on its way to its end.
+        boolean votes =
+                status.role().votes() && !gate.isFenced() && engine.diskStall().isEmpty();
+        return HealthResponse.of(problems.isEmpty() ? "healthy" : "degraded", self.nodeId(), problems, votes);
+    }
+
+    @Override
+    public HealthResponse ready() {
+        List<HealthProblem> problems = new ArrayList<>(gate.problems(false));
+        EngineStatus status = engine.status();
+        if (status.leader().isEmpty()) {
+            problems.add(new HealthProblem(HealthProblem.NO_LEADER, "no leader"));
+        }
+        if (status.role() != EngineRole.LEADER && engine.diskStall().isPresent()) {
+            problems.add(new HealthProblem(HealthProblem.DISK_STALLED, "the data disk is stalled"));
+        }
+        long behind = status.commitIndex() - status.appliedIndex();
+        if (behind > LAG_ENTRIES_MAX) {
+            problems.add(
+                    new HealthProblem(HealthProblem.CATCHING_UP, "catching up: " + behind + " entries still to apply"));
+        }
+        if (problems.isEmpty() && view.awaitsVote()) {
+            problems.add(new HealthProblem(
+                    HealthProblem.AWAITING_VOTE,
+                    "not a voter yet: this node adds no fault tolerance until it is promoted"));
+        }
+        return HealthResponse.of(problems.isEmpty() ? "ready" : "not ready", self.nodeId(), problems, null);
+    }
+
+    @Override
+    public StatsResponse stats() {
+        return figures.stats(
+                engine.status(),
+                state.get(),
+                view.leader(),
+                view.tolerates(),
+                gate.isClosed(NotServingReason.DRAINING));
+    }
+
+    @Override
+    public VersionResponse version() {
+        return version.get();
+    }
+
+    @Override
+    public HashResponse hash() {
+        StateHeader header = state.get();
+        return new HashResponse(
+                self.nodeId(),
+                header.applied().index(),
+                header.applied().term(),
+                header.revision(),
+                header.keyCount(),
+                header.hash().toHex());
+    }
+
+    @Override
+    public WalResponse wal() {
+        return figures.wal();
+    }
+
+    @Override
+    public CompletableFuture<SnapshotResponse> snapshot() {
+        if (engine.status().role() == EngineRole.INACTIVE) {
+            return CompletableFuture.failedFuture(gate.refusal()
+                    .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running")));
+        }
+        long begun = System.nanoTime();
+        return snapshots
+                .make()
+                .thenApply(made -> figures.snapshot(
+                        made.manifest(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), made.warning()));
+    }
+
+    @Override
+    public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
+        return backups.prepare(consistency, continued);
+    }
+
+    @Override
+    public OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException {
+        return backups.preparePast(consistency);
+    }
+
+    @Override
+    public String nodeId() {
+        return self.nodeId();
+    }
+
+    @Override
+    public CompletableFuture<Void> drain() {
+        return draining.begin();
+    }
+
+    @Override
+    public void undrain() {
+        draining.end();
+    }
+
+    @Override
+    public String clusterTag() {
+        return self.clusterTag();
+    }
+
+    @Override
+    public Duration diskStall() {
+        return engine.diskStall().map(DiskStall::age).orElse(Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<CompactResponse> compact() {
+        return gate.faultRefusal()
+                .<CompletableFuture<CompactResponse>>map(CompletableFuture::failedFuture)
+                .orElseGet(reclaimer::compact);
+    }
+}

@@ -1,0 +1,125 @@
+package io.raftkv.node;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.FsyncFailedException;
+import io.raftkv.node.bootstrap.SnapshotOrigin;
+import io.raftkv.node.bootstrap.SnapshotPublisher;
+import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.raft.Membership;
+import io.raftkv.raft.ReplicatedState;
+import io.raftkv.rocks.CheckpointableKeySpace;
+import io.raftkv.snapshot.ManifestFile;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.statemachine.ApplyResult;
+import io.raftkv.statemachine.CommittedEntry;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.KvStateMachine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The key space and its snapshots as the engine drives them. */
+public final class PersistentReplicatedState implements ReplicatedState {
+    /** Local value of the state: the configuration in force, as {@link GroupConfiguration#encode} writes it. */
+    private static final String MEMBERSHIP = "membership";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PersistentReplicatedState.class);
+
+    private final Disk disk;
+    private final CheckpointableKeySpace keySpace;
+    private final KvStateMachine machine;
+    private final SnapshotStore store;
+    private final SnapshotPublisher publisher;
+    private final SnapshotOrigin origin;
+    private final int snapshotsKept;
+
+    private volatile PublishedSnapshot newest;
+
+    /** @throws IOException if the published snapshots cannot be listed */
+    public PersistentReplicatedState(
+            Disk disk, CheckpointableKeySpace keySpace, SnapshotStore store, SnapshotOrigin origin, int snapshotsKept)
+            throws IOException {
+        this.disk = disk;
+        this.keySpace = keySpace;
+        this.machine = new KvStateMachine(keySpace);
+        this.store = store;
+        this.publisher = new SnapshotPublisher(disk, store);
+        this.origin = origin;
+        this.snapshotsKept = snapshotsKept;
+        this.newest = store.newest().orElse(null);
+    }
+
+    /** The configuration in force at the state's applied index, as the state itself carries it. */
+    public static Optional<Membership> membership(KeySpaceReader state) {
+        Bytes noted = state.local(MEMBERSHIP);
+        return noted == null
+                ? Optional.empty()
+                : Optional.of(GroupConfiguration.decode(noted.unsafeArray()).membership());
+    }
+
+    @Override
+    public StateHeader header() {
+        return keySpace.header();
+    }
+
+    @Override
+    public ApplyResult apply(List<CommittedEntry> run) {
+        return machine.apply(run);
+    }
+
+    @Override
+    public void skip(LogPosition position) {
+        machine.skip(position);
+    }
+
+    @Override
+    public void noteMembership(Membership membership) {
+        machine.putLocal(
+                MEMBERSHIP, Bytes.wrap(GroupConfiguration.stable(membership).encode()));
+    }
+
+    @Override
+    public PublishedSnapshot publish() throws IOException {
+        newest = publisher.create(keySpace, origin);
+        prune();
+        return newest;
+    }
+
+    @Override
+    public Optional<PublishedSnapshot> newestSnapshot() {
+        return Optional.ofNullable(newest);
+    }
+
+    @Override
+    public SnapshotManifest install(Path directory) throws IOException {
+        SnapshotManifest manifest = ManifestFile.read(disk, directory);
+        if (keySpace.header().applied().index() >= manifest.index()) {
+            return manifest;
+        }
+        PublishedSnapshot adopted = publisher.adopt(keySpace, directory);
+        keySpace.replace(SnapshotPublisher.source(adopted));
+        newest = adopted;
+        prune();
+        return adopted.manifest();
+    }
+
+    private void prune() throws IOException {
+        try {
+            store.prune(snapshotsKept);
+        } catch (IOException e) {
+            if (FsyncFailedException.isBehind(e)) {
+                throw e;
+            }
+            // Too many snapshots only cost disk space; the next attempt deletes them.
+            LOG.warn("cannot delete old snapshots reason={}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.node.write.CommandWriter;
+import io.raftkv.node.write.RequestPhase;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.statemachine.KeySpace;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.StoredValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The data space of a running node: writes travel through the log, reads wait until this node is recent enough and then
+ * ask the cache and the key space. Whatever may touch the disk runs on {@code readers}, never on an engine thread.
+ */
+final class ReplicatedKvService implements KvService {
+    private final CommandWriter writer;
+    private final KeySpace keySpace;
+    private final ReadCache cache;
+    private final ServingGate gate;
+    private final Supplier<Optional<ApiException>> shortage;
+    private final LeaderTracker leadership;
+    private final Executor readers;
+    private final Executor scanners;
+    private final Duration requestTimeout;
+    private final ReadBarrier barrier;
+
+    /**
+     * @param shortage the error for what needs space while there is none
+     * @param readers bounded: rejects when its queue is full
+     * @param scanners a separate pool for lists, so that a get never waits behind them
+     */
+    public ReplicatedKvService(
+            RaftEngine engine,
+            CommandWriter writer,
+            KeySpace keySpace,
+            ReadCache cache,
+            ServingGate gate,
+            Supplier<Optional<ApiException>> shortage,
+            LeaderTracker leadership,
+            Executor readers,
+            Executor scanners,
+            Duration requestTimeout) {
+        this.writer = writer;
+        this.keySpace = keySpace;
+        this.cache = cache;
+        this.gate = gate;
+        this.shortage = shortage;
+        this.leadership = leadership;
+        this.readers = readers;
+        this.scanners = scanners;
+        this.requestTimeout = requestTimeout;
+        this.barrier = new ReadBarrier(engine, requestTimeout);
+    }
+
+    @Override
+    public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
+        Optional<ApiException> refusal = gate.refusal();
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(refusal.get());
+        }
+        return recentEnough(consistency, trace).thenCompose(ignored -> {
+            StoredValue cached = cache.getIfPresent(key);
+            if (cached != null) {
+                trace.markCacheHit();
+                return CompletableFuture.completedFuture(Optional.of(cached));
+            }
+            return read(
+                    () -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(KeyNamespace.DATA, wanted))),
+                    readers);
+        });
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> write(
+            List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
+        Optional<ApiException> refusal = gate.refusal().or(() -> writeRefusal(mutations));
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(new StacklessRejection(refusal.get()));
+        }
+        return writer.submit(new Command.Write(KeyNamespace.DATA, conditions, mutations), trace);
+    }
+
+    @Override
+    public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
+        Optional<ApiException> refusal = gate.refusal();
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(refusal.get());
+        }
+        return recentEnough(consistency, new RequestTrace()).thenCompose(ignored -> read(() -> page(query), scanners));
+    }
+
+    /** Skips a read that has been queued for longer than its client waits. */
+    private <T> CompletableFuture<T> read(Supplier<T> read, Executor pool) {
+        long queuedNanos = System.nanoTime();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (System.nanoTime() - queuedNanos > requestTimeout.toNanos()) {
+                        throw new ApiException(ErrorCode.TIMEOUT, "the read waited too long behind other reads");
+                    }
+                    return read.get();
+                },
+                pool);
+    }
+
+    private ListPage page(ListQuery query) {
+        List<ListItem> items = new ArrayList<>();
+        boolean[] hasMore = new boolean[1];
+        long[] bytes = new long[1];
+        try (KeySpaceView view = keySpace.view()) {
+            view.scan(KeyNamespace.DATA, query.range(), query.reverse(), (key, value) -> {
+                if (items.size() == query.limit() || bytes[0] > query.bytesMax()) {
+                    hasMore[0] = true;
+                    return false;
+                }
+                items.add(new ListItem(key, value.revision(), query.values() ? value.value() : null, value.end()));
+                bytes[0] += key.length() + (query.values() ? value.value().length() : 0);
+                return true;
+            });
+            return new ListPage(items, hasMore[0], view.header().revision());
+        }
+    }
+
+    private CompletableFuture<?> recentEnough(ReadConsistency consistency, RequestTrace trace) {
+        if (consistency == ReadConsistency.STALE) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long begun = System.nanoTime();
+        return barrier.pass().handle((index, failure) -> {
+            trace.add(RequestPhase.READ_INDEX, System.nanoTime() - begun);
+            if (failure != null) {
+                throw new CompletionException(leadership.readFailure(failure));
+            }
+            return index;
+        });
+    }
+
+    private Optional<ApiException> writeRefusal(List<Mutation> mutations) {
+        boolean grows = mutations.stream().anyMatch(Mutation.Put.class::isInstance);
+        return leadership.notLeader().or(grows ? shortage : Optional::empty);
+    }
+
+    /**
+     * A follower refuses every write before it forwards it. Unless that failure is a {@link CompletionException} already, each
+     * stage of the future wraps it in one, with a stack trace that nobody reads.
+     */
+    private static final class StacklessRejection extends CompletionException {
+        private static final long serialVersionUID = 1L;
+
+        StacklessRejection(ApiException refusal) {
+            super(refusal.getMessage(), refusal);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
+    }
+}

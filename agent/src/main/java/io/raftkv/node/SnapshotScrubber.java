@@ -1,0 +1,123 @@
+package io.raftkv.node;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotHold;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.util.DaemonThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the newest snapshot back once a day, because disks lose bytes without saying so, and the time to learn of it is
+ * while the other members still have them. Most tables of a snapshot are the very files of the state. Damage is
+ * reported; the data is left alone. {@link #look} is called about once a second.
+ */
+final class SnapshotScrubber implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotScrubber.class);
+    /** A system property for tests: milliseconds until the first one, and from each to the next. */
+    private static final String INTERVAL = "raftkv.scrubMillis";
+
+    private static final Duration FIRST_AFTER = Duration.ofHours(1);
+    private static final Duration EVERY = Duration.ofDays(1);
+    /** So slow that no client notices: 100 GB take two hours. */
+    private static final long BYTES_PER_SECOND = 16L << 20;
+
+    private final Disk disk;
+    private final SnapshotStore store;
+    private final Supplier<Optional<PublishedSnapshot>> newest;
+    private final NodeListener listener;
+    private final LongSupplier nanoClock;
+    private final long everyNanos;
+    private final ExecutorService thread;
+    private volatile long nextNanos;
+
+    SnapshotScrubber(
+            Disk disk,
+            SnapshotStore store,
+            Supplier<Optional<PublishedSnapshot>> newest,
+            NodeListener listener,
+            LongSupplier nanoClock) {
+        this.disk = disk;
+        this.store = store;
+        this.newest = newest;
+        this.listener = listener;
+        this.nanoClock = nanoClock;
+        this.everyNanos = TimeUnit.MILLISECONDS.toNanos(Long.getLong(INTERVAL, EVERY.toMillis()));
+        this.nextNanos = nanoClock.getAsLong() + Math.min(everyNanos, FIRST_AFTER.toNanos());
+        this.thread = Executors.newSingleThreadExecutor(task -> {
+            Thread created = DaemonThreads.of("raftkv-scrub", task);
+            created.setPriority(Thread.MIN_PRIORITY);
+            return created;
+        });
+    }
+
+    void look() {
+        if (nanoClock.getAsLong() - nextNanos >= 0) {
+            nextNanos = nanoClock.getAsLong() + everyNanos;
+            thread.execute(() -> newest.get().ifPresent(this::read));
+        }
+    }
+
+    void read(PublishedSnapshot snapshot) {
+        Throttle pace = new Throttle(System.nanoTime());
+        try (SnapshotHold held = store.hold(snapshot)) {
+            List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), pace::read);
+            for (String problem : problems) {
+                log.error(
+                        "snapshot corrupt: {}. The snapshot shares table files with the live database,"
+                                + " which may be corrupt too. Remedy, if the other members are healthy: run"
+                                + " raftkvctl replace with this node's ID path={}",
+                        problem,
+                        snapshot.directory());
+            }
+            listener.snapshotScrubbed(pace.bytes(), problems.size());
+            if (problems.isEmpty()) {
+                log.info(
+                        "snapshot verified index={} bytes={}",
+                        snapshot.manifest().index(),
+                        pace.bytes());
+            }
+        } catch (IOException e) {
+            if (!thread.isShutdown()) {
+                log.error("snapshot cannot be read back, its disk may be failing path={}", snapshot.directory(), e);
+                listener.snapshotScrubbed(pace.bytes(), 1);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+
+    /** Waits whenever more was read than the time since the beginning allows. */
+    private record Throttle(long begunNanos, AtomicLong read) {
+        Throttle(long begunNanos) {
+            this(begunNanos, new AtomicLong());
+        }
+
+        long bytes() {
+            return read.get();
+        }
+
+        void read(int bytes) {
+            long due = begunNanos + (long) (read.addAndGet(bytes) * 1e9 / BYTES_PER_SECOND);
+            while (due - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+        }
+    }
+}

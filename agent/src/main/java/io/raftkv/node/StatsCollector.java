@@ -1,0 +1,199 @@
+package io.raftkv.node;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.node.CacheStats;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.api.node.NodeStats;
+import io.raftkv.api.node.RaftStats;
+import io.raftkv.api.node.SnapshotResponse;
+import io.raftkv.api.node.SnapshotStats;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.api.node.StoreStats;
+import io.raftkv.api.node.WalResponse;
+import io.raftkv.api.node.WalSegmentView;
+import io.raftkv.api.node.WalStats;
+import io.raftkv.command.StateHeader;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.raft.EngineStatus;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotFileEntry;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.util.Sha256;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.Wal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Collects the figures of this node: from memory, the names of files, the file store, and the newest snapshot's
+ * manifest. For requests that may look at the disk.
+ */
+public final class StatsCollector {
+    private static final String SNAPSHOT_PREFIX = "snapshot-";
+
+    private final NodeIdentity self;
+    private final Path dataDirectory;
+    private final Wal wal;
+    private final WalCounters walFigures;
+    private final ReadCache cache;
+    private final DiskReserve reserve;
+    private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
+    private final long startedNanos = System.nanoTime();
+
+    StatsCollector(
+            NodeIdentity self,
+            Path dataDirectory,
+            Wal wal,
+            WalCounters walFigures,
+            ReadCache cache,
+            DiskReserve reserve,
+            Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
+        this.self = self;
+        this.dataDirectory = dataDirectory;
+        this.wal = wal;
+        this.walFigures = walFigures;
+        this.cache = cache;
+        this.reserve = reserve;
+        this.newestSnapshot = newestSnapshot;
+    }
+
+    StatsResponse stats(
+            EngineStatus engine, StateHeader state, LeaderResponse leader, int tolerates, boolean draining) {
+        ReadCacheStats cached = cache.stats();
+        Optional<SnapshotManifest> snapshot = newestSnapshot.get().map(PublishedSnapshot::manifest);
+        return new StatsResponse(
+                new NodeStats(
+                        self.nodeId(),
+                        self.version(),
+                        self.clusterId().toString(),
+                        self.epoch(),
+                        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos),
+                        Long.toString(self.bootId()),
+                        draining),
+                new StoreStats(
+                        state.keyCount(),
+                        state.dataBytes(),
+                        state.revision(),
+                        state.hash().toHex()),
+                new CacheStats(
+                        cached.enabled(),
+                        cached.entries(),
+                        cached.maxEntries(),
+                        cached.bytes(),
+                        cached.hits(),
+                        cached.misses(),
+                        cached.hitRate(),
+                        cached.evictions()),
+                walStats(),
+                raftStats(engine, leader, tolerates, snapshot),
+                new SnapshotStats(
+                        snapshotCount(),
+                        snapshot.map(SnapshotManifest::index).orElse(0L),
+                        snapshot.map(StatsCollector::sizeBytes).orElse(0L),
+                        snapshot.map(SnapshotManifest::createdMillis).orElse(0L)),
+                new DiskStats(reserve.freeBytes(), totalBytes(), reserve.reserveBytes()));
+    }
+
+    WalResponse wal() {
+        List<SegmentInfo> segments = wal.segments();
+        return new WalResponse(
+                wal.firstIndex(),
+                wal.lastIndex(),
+                wal.sizeBytes(),
+                segments.stream()
+                        .map(segment -> new WalSegmentView(
+                                segment.file().getFileName().toString(),
+                                segment.firstIndex(),
+                                segment.lastIndex(),
+                                segment.sizeBytes()))
+                        .toList());
+    }
+
+    /** The answer for a snapshot that has just been made. @param warning {@code null} for none */
+    SnapshotResponse snapshot(SnapshotManifest manifest, long durationMillis, String warning) {
+        Path directory = newestSnapshot
+                .get()
+                .filter(snapshot -> snapshot.manifest().index() == manifest.index())
+                .map(PublishedSnapshot::directory)
+                .orElseGet(() -> dataDirectory.resolve("snapshots").resolve(SNAPSHOT_PREFIX + manifest.index()));
+        return new SnapshotResponse(
+                directory.toAbsolutePath().toString(),
+                "snapshot created successfully",
+                manifest.index(),
+                manifest.term(),
+                sizeBytes(manifest),
+                sha256(directory.resolve(SnapshotManifest.FILE_NAME)),
+                durationMillis,
+                warning);
+    }
+
+    private WalStats walStats() {
+        return new WalStats(
+                wal.sizeBytes(),
+                wal.segments().size(),
+                wal.firstIndex(),
+                wal.lastIndex(),
+                walFigures.forces(),
+                walFigures.entries(),
+                walFigures.bytes());
+    }
+
+    private static RaftStats raftStats(
+            EngineStatus engine, LeaderResponse leader, int tolerates, Optional<SnapshotManifest> snapshot) {
+        return new RaftStats(
+                leader.state(),
+                leader.leader(),
+                engine.term(),
+                engine.commitIndex(),
+                engine.appliedIndex(),
+                engine.lastLogIndex(),
+                Math.max(
+                        0,
+                        engine.lastLogIndex()
+                                - snapshot.map(SnapshotManifest::index).orElse(0L)),
+                engine.membership().voters().size(),
+                engine.membership().nonvoters().size(),
+                tolerates);
+    }
+
+    private int snapshotCount() {
+        Path snapshots = dataDirectory.resolve("snapshots");
+        if (!Files.isDirectory(snapshots)) {
+            return 0;
+        }
+        try (Stream<Path> children = Files.list(snapshots)) {
+            return (int) children.filter(child -> child.getFileName().toString().startsWith(SNAPSHOT_PREFIX))
+                    .count();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private long totalBytes() {
+        try {
+            return Files.getFileStore(dataDirectory).getTotalSpace();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private static long sizeBytes(SnapshotManifest manifest) {
+        return manifest.files().stream().mapToLong(SnapshotFileEntry::sizeBytes).sum();
+    }
+
+    private static String sha256(Path file) {
+        try {
+            return Sha256.of(Files.readAllBytes(file));
+        } catch (IOException e) {
+            throw new ApiException(ErrorCode.INTERNAL, "cannot read the snapshot's manifest: " + e);
+        }
+    }
+}

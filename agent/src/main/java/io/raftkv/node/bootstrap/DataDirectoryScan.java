@@ -1,0 +1,178 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.config.RaftConfig;
+import io.raftkv.disk.Disk;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
+import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotSelection;
+import io.raftkv.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What one look at a data directory found. Changes nothing.
+ *
+ * @param identity present exactly when {@code raft/} is whole, as is {@code termAndVote}
+ * @param snapshot the one to start from, if there is one
+ * @param otherSnapshots what is not used, in the order in which it was considered
+ * @param log present when there are {@code *.wal}
+ */
+record DataDirectoryScan(
+        DataDirectoryStatus files,
+        Optional<StoredIdentity> identity,
+        Optional<TermAndVote> termAndVote,
+        Optional<PublishedSnapshot> snapshot,
+        List<SnapshotCandidate> otherSnapshots,
+        Optional<WalSummary> log) {
+    DataDirectoryScan with(StoredIdentity raised) {
+        return new DataDirectoryScan(files, Optional.of(raised), termAndVote, snapshot, otherSnapshots, log);
+    }
+
+    /** The highest epoch that anything on this disk belongs to or has heard of. */
+    long highestEpoch() {
+        long ofSnapshots = Stream.concat(
+                        snapshot.stream(), otherSnapshots.stream().flatMap(other -> other.snapshot().stream()))
+                .mapToLong(published -> published.manifest().epoch())
+                .max()
+                .orElse(0);
+        long ofIdentity = identity.map(StoredIdentity::highestEpoch).orElse(0L);
+        return Math.max(
+                Math.max(ofSnapshots, ofIdentity),
+                log.map(WalSummary::highestEpoch).orElse(0L));
+    }
+
+    /** The cluster that the data on this disk belongs to. */
+    Optional<UUID> formerCluster() {
+        return snapshot.map(published -> published.manifest().clusterId()).or(() -> log.flatMap(WalSummary::clusterId));
+    }
+
+    /** The last index that snapshot and log hold together. */
+    long lastIndex() {
+        return Math.max(
+                snapshot.map(published -> published.manifest().index()).orElse(0L),
+                log.map(WalSummary::lastIndex).orElse(0L));
+    }
+
+    /**
+     * The highest term in term file, snapshot and log. A group that starts with this data must not start with a lower
+     * one.
+     */
+    long highestTerm() {
+        long written = termAndVote.map(TermAndVote::term).orElse(0L);
+        long ofSnapshot = snapshot.map(published -> published.manifest().term()).orElse(0L);
+        return Math.max(
+                Math.max(written, ofSnapshot), log.map(WalSummary::lastTerm).orElse(0L));
+    }
+
+    /** @param now what this node is configured to be; empty for the same as at its last start */
+    static DataDirectoryScan of(Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> now)
+            throws IOException {
+        RaftDirScan raft = RaftDirScan.of(disk, directory);
+        Optional<WalSummary> log =
+                directory.hasLog(disk) ? Optional.of(WalSummary.scan(disk, directory.path())) : Optional.empty();
+        SnapshotSelection choice = StartupSnapshotSelector.choose(store, raft.identity, log);
+        Optional<SnapshotManifest> manifest = choice.chosen().map(PublishedSnapshot::manifest);
+        IdentityChange situation = raft.identity
+                .flatMap(identity -> now.map(configured -> situation(identity, configured, log, manifest)))
+                .orElse(IdentityChange.UNCHANGED);
+        DataDirectoryStatus files = new DataDirectoryStatus(
+                raft.found,
+                raft.text(now, situation),
+                wal(log, manifest, raft.identity),
+                log.map(WalSummary::text).orElse("no *.wal"),
+                StartupSnapshotSelector.found(choice, raft.identity.isPresent(), store.strangers()),
+                StartupSnapshotSelector.text(choice, store.strangers()),
+                situation,
+                raft.found == RaftDirStatus.ABSENT
+                                && log.isEmpty()
+                                && choice.chosen().isEmpty()
+                        ? directory.movedAway(disk)
+                        : Optional.empty(),
+                disk.exists(directory.halfMoved()),
+                raft.found == RaftDirStatus.ABSENT && disk.exists(directory.joining()));
+        return new DataDirectoryScan(files, raft.identity, raft.termAndVote, choice.chosen(), choice.others(), log);
+    }
+
+    /** What {@code raft/} holds. */
+    private record RaftDirScan(
+            RaftDirStatus found, String problem, Optional<StoredIdentity> identity, Optional<TermAndVote> termAndVote) {
+        static RaftDirScan of(Disk disk, DataDirectory directory) throws IOException {
+            if (!disk.exists(directory.raft())) {
+                return new RaftDirScan(RaftDirStatus.ABSENT, "no raft/", Optional.empty(), Optional.empty());
+            }
+            Optional<StoredIdentity> identity;
+            try {
+                identity = new IdentityFile(disk, directory.raft()).read();
+            } catch (CorruptIdentityException e) {
+                return damaged(e.getMessage());
+            }
+            if (identity.isEmpty()) {
+                return damaged("raft/" + IdentityFile.FILE_NAME + " is missing");
+            }
+            TermReadResult reading = new JraftFiles(disk, directory.raft()).readTermAndVote();
+            if (reading instanceof TermReadResult.Whole whole) {
+                return new RaftDirScan(RaftDirStatus.WHOLE, "", identity, Optional.of(whole.value()));
+            }
+            return damaged(
+                    reading instanceof TermReadResult.Damaged bad ? bad.reason() : "its term and vote are missing");
+        }
+
+        private static RaftDirScan damaged(String problem) {
+            return new RaftDirScan(RaftDirStatus.DAMAGED, problem, Optional.empty(), Optional.empty());
+        }
+
+        String text(Optional<RaftConfig> configured, IdentityChange situation) {
+            if (identity.isEmpty()) {
+                return problem;
+            }
+            StoredIdentity was = identity.get();
+            String who =
+                    was.nodeId() + " at " + was.address() + " of cluster " + was.clusterId() + " epoch " + was.epoch();
+            if (situation == IdentityChange.UNCHANGED) {
+                return who;
+            }
+            RaftConfig now = configured.orElseThrow();
+            return "this data directory is " + who + (was.raftEnabled() ? "" : " (raft.enabled: false)")
+                    + ", but the configuration says " + now.nodeId() + " at " + now.advertiseAddr()
+                    + (now.enabled() ? "" : " (raft.enabled: false)");
+        }
+    }
+
+    private static IdentityChange situation(
+            StoredIdentity was, RaftConfig now, Optional<WalSummary> log, Optional<SnapshotManifest> manifest) {
+        boolean same = was.raftEnabled() == now.enabled()
+                && was.address().equals(now.advertiseAddr())
+                && was.nodeId().equals(now.nodeId());
+        if (same || was.fence() != null) {
+            return IdentityChange.UNCHANGED;
+        }
+        return StoredMembership.isLoneVoter(was, log, manifest)
+                ? IdentityChange.CHANGED_ALONE
+                : IdentityChange.CHANGED_AMONG_OTHERS;
+    }
+
+    private static WalFilesStatus wal(
+            Optional<WalSummary> log, Optional<SnapshotManifest> manifest, Optional<StoredIdentity> member) {
+        if (log.isEmpty()) {
+            return WalFilesStatus.ABSENT;
+        }
+        WalContinuity fit = manifest.map(log.get()::fits)
+                .orElseGet(() -> log.get().fitsNothing(member.map(StoredIdentity::clusterId)));
+        return switch (fit) {
+            case CONTINUES -> WalFilesStatus.CONTIGUOUS;
+            // A member's log may end before its own snapshot, because a committed entry need not have reached this disk
+            // first.
+            case BEHIND -> member.isPresent() ? WalFilesStatus.CONTIGUOUS : WalFilesStatus.NOT_CONTIGUOUS;
+            case FOREIGN -> WalFilesStatus.FOREIGN;
+            case DAMAGED -> WalFilesStatus.DAMAGED;
+            case APART -> WalFilesStatus.NOT_CONTIGUOUS;
+        };
+    }
+}

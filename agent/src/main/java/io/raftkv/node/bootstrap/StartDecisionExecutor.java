@@ -1,0 +1,243 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.RaftConfig;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.node.bootstrap.StartDecision.Found;
+import io.raftkv.node.bootstrap.StartDecision.Join;
+import io.raftkv.node.bootstrap.StartDecision.Refound;
+import io.raftkv.node.bootstrap.StartDecision.Refuse;
+import io.raftkv.node.bootstrap.StartDecision.Resume;
+import io.raftkv.raft.Membership;
+import io.raftkv.raft.PeerAddress;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotMember;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.wal.RecoveredWal;
+import io.raftkv.wal.WalListener;
+import io.raftkv.wal.WalOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Carries out a decision. A crash at any point leads to the same decision again, or to a prepared node: {@code raft/}
+ * is renamed last, when it is complete.
+ */
+final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode> {
+    private static final String VOTER = "Voter";
+
+    private final AgentConfig config;
+    private final StartEnvironment environment;
+    private final Disk disk;
+    private final DataDirectory directory;
+    private final DirectoryLock lock;
+    private final SnapshotStore snapshots;
+    private final DataDirectoryScan found;
+    private final ClusterJoiner joining;
+    private final WalListener walListener;
+    private final Quarantine setAside;
+    private final Instant now;
+
+    StartDecisionExecutor(StartupContext given, DirectoryLock lock, SnapshotStore snapshots, DataDirectoryScan found) {
+        this.config = given.config();
+        this.environment = given.environment();
+        this.disk = given.disk();
+        this.directory = given.directory();
+        this.lock = lock;
+        this.snapshots = snapshots;
+        this.found = found;
+        this.joining = new ClusterJoiner(given, found.formerCluster());
+        this.walListener = given.walListener();
+        this.now = environment.now();
+        this.setAside = new Quarantine(disk, directory, now);
+    }
+
+    @Override
+    public PreparedNode resume(Resume decision) throws IOException {
+        // With a complete raft/, the join is done. The instance id must not be used for a second life of this
+        // directory.
+        joining.forget();
+        return asMember(found.identity().orElseThrow());
+    }
+
+    @Override
+    public PreparedNode refound(Refound decision) throws IOException {
+        RaftConfig raft = config.raft();
+        EpochTransition refounding =
+                EpochTransition.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), now);
+        refounding.write(disk, directory);
+        return asMember(refounding.next());
+    }
+
+    @Override
+    public PreparedNode found(Found decision) throws IOException {
+        Optional<PublishedSnapshot> snapshot = found.snapshot();
+        Optional<WalSummary> log = decision.log() == Found.WalAction.REPLAYED ? found.log() : Optional.empty();
+        setAsideOthers("the cluster is bootstrapped from another snapshot");
+        if (decision.log() == Found.WalAction.SET_ASIDE) {
+            setAside.take(directory.logFiles(disk), "the log does not continue the snapshot");
+        }
+        force(snapshot, log.isPresent() ? directory.logFiles(disk) : List.of());
+        UUID clusterId = snapshot.map(chosen -> chosen.manifest().clusterId())
+                .or(() -> log.flatMap(WalSummary::clusterId))
+                .orElseGet(environment::newId);
+        boolean formerLife = snapshot.isPresent() || log.isPresent();
+        long epoch = formerLife ? Epochs.next(found.highestEpoch(), now) : Epochs.FIRST;
+        long snapshotIndex = snapshot.map(chosen -> chosen.manifest().index()).orElse(0L);
+        long lastIndex = Math.max(snapshotIndex, log.map(WalSummary::lastIndex).orElse(0L));
+        long term = Math.max(
+                snapshot.map(chosen -> chosen.manifest().term()).orElse(0L),
+                log.map(WalSummary::lastTerm).orElse(0L));
+
+        StoredIdentity identity =
+                born(environment.newId().toString(), clusterId, epoch, List.of(new BootstrapRecord(epoch, lastIndex)));
+        RecoveredWal wal = openLog(identity, snapshotIndex);
+        return completed(identity, snapshot, wal, term);
+    }
+
+    /**
+     * Whoever copied these files here may not have forced them to disk. As soon as {@code raft/} exists, this node
+     * relies on them, and they may be the only copy left.
+     */
+    private void force(Optional<PublishedSnapshot> snapshot, List<Path> logFiles) throws IOException {
+        List<Path> files = new ArrayList<>(logFiles);
+        if (snapshot.isPresent()) {
+            files.addAll(disk.list(snapshot.get().directory()));
+            disk.syncDirectory(snapshot.get().directory());
+        }
+        for (Path file : files) {
+            if (!disk.isDirectory(file)) {
+                try (DiskFile opened = disk.openForReading(file)) {
+                    opened.force();
+                }
+            }
+        }
+    }
+
+    @Override
+    public PreparedNode join(Join decision) throws StartRefusedException, IOException, InterruptedException {
+        Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
+        urls.addAll(BootstrapCheck.targets(config, found));
+        AcceptedJoin admission = joining.ask(urls);
+        setAside.take(disk.list(directory.snapshots()), "this node joined as a new member");
+        setAside.take(directory.logFiles(disk), "this node joined as a new member");
+        StoredIdentity identity = born(
+                admission.instanceId(),
+                UUID.fromString(admission.response().clusterId()),
+                admission.response().epoch(),
+                List.of());
+        RecoveredWal wal = openLog(identity, 0);
+        PreparedNode prepared = completed(identity, Optional.empty(), wal, 0);
+        joining.forget();
+        return prepared;
+    }
+
+    @Override
+    public PreparedNode refuse(Refuse decision) throws StartRefusedException {
+        throw new StartRefusedException(decision.reason(), decision.remedy());
+    }
+
+    private StoredIdentity born(String instanceId, UUID clusterId, long epoch, List<BootstrapRecord> foundings) {
+        RaftConfig raft = config.raft();
+        return StoredIdentity.born(
+                        raft.nodeId(), raft.advertiseAddr(), raft.enabled(), instanceId, clusterId, epoch, foundings)
+                .bootedOnceMore();
+    }
+
+    private PreparedNode asMember(StoredIdentity identity) throws IOException {
+        setAsideOthers("a member does not start from it; the cluster has the current data");
+        JraftFiles files = new JraftFiles(disk, directory.raft());
+        place(files, identity, found.snapshot());
+        RecoveredWal wal = openLog(
+                identity,
+                found.snapshot().map(chosen -> chosen.manifest().index()).orElse(0L));
+        return prepared(identity, found.snapshot(), wal, MembersOnDisk.urls(config, found));
+    }
+
+    /** Builds {@code raft/} under another name, and gives it its own in one step. */
+    private PreparedNode completed(
+            StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, long term)
+            throws IOException {
+        Path inPreparation = directory.raftInPreparation();
+        JraftFiles files = new JraftFiles(disk, inPreparation);
+        files.writeTermAndVote(TermAndVote.withoutVote(term));
+        place(files, identity, snapshot);
+        new IdentityFile(disk, inPreparation).write(identity);
+        disk.rename(inPreparation, directory.raft());
+        disk.syncDirectory(directory.path());
+        return prepared(identity, snapshot, wal, Set.of());
+    }
+
+    private PreparedNode prepared(
+            StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, Set<String> membersOnDisk)
+            throws IOException {
+        // The snapshots that are here now are this node's own. The next start must not mistake them for an operator's.
+        if (disk.exists(directory.snapshots())) {
+            snapshots.acknowledge();
+        }
+        List<PeerAddress> voters = identity.isFounder() ? List.of(PeerAddress.parse(identity.address())) : List.of();
+        return new PreparedNode(
+                lock,
+                identity,
+                new IdentityFile(disk, directory.raft()),
+                snapshots,
+                snapshot,
+                wal,
+                new Membership(voters, List.of()),
+                membersOnDisk);
+    }
+
+    private static void place(JraftFiles files, StoredIdentity identity, Optional<PublishedSnapshot> snapshot)
+            throws IOException {
+        if (snapshot.isEmpty()) {
+            files.placeNoSnapshot();
+            return;
+        }
+        PublishedSnapshot chosen = snapshot.get();
+        files.placeSnapshot(chosen.directory(), asPlaced(chosen.manifest(), identity));
+    }
+
+    /** Up to its founding index, an epoch has one member, no matter who was there before. */
+    private static SnapshotManifest asPlaced(SnapshotManifest manifest, StoredIdentity identity) {
+        boolean founderAlone = identity.isFounder() && manifest.index() <= identity.foundingIndex();
+        List<SnapshotMember> members = founderAlone
+                ? List.of(new SnapshotMember(identity.nodeId(), identity.address(), "", VOTER))
+                : manifest.members();
+        return manifest.within(identity.clusterId(), identity.epoch(), members);
+    }
+
+    /** Opens the log so that its next entry follows everything that snapshot and log hold. */
+    private RecoveredWal openLog(StoredIdentity identity, long snapshotIndex) throws IOException {
+        WalOptions options = new WalOptions(config.wal().segmentSizeBytes(), identity.clusterId(), identity.epoch());
+        RecoveredWal recovered = environment.openLog(disk, directory.path(), options, walListener);
+        if (recovered.wal().lastIndex() < snapshotIndex) {
+            recovered.wal().reset(snapshotIndex + 1);
+            return new RecoveredWal(recovered.wal(), List.of(), recovered.tornBytes());
+        }
+        return recovered;
+    }
+
+    /** A member's own older snapshots stay: they are kept on purpose. */
+    private void setAsideOthers(String reason) throws IOException {
+        boolean member = found.identity().isPresent();
+        List<Path> paths = new ArrayList<>();
+        for (SnapshotCandidate other : found.otherSnapshots()) {
+            if (!member || other.broughtIn() || !other.isUsable()) {
+                paths.add(other.directory());
+            }
+        }
+        setAside.take(paths, reason);
+    }
+}

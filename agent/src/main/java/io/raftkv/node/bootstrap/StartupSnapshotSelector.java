@@ -1,0 +1,137 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.snapshot.SnapshotSelection;
+import io.raftkv.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Chooses and verifies the snapshot to start from. Never chooses an old one if a newer one is only damaged. */
+final class StartupSnapshotSelector {
+    private StartupSnapshotSelector() {}
+
+    /**
+     * @param member who this node is if {@code raft/} is intact; any other node may found from a snapshot that an
+     * operator copied in
+     */
+    static SnapshotSelection choose(SnapshotStore store, Optional<StoredIdentity> member, Optional<WalSummary> log)
+            throws IOException {
+        SnapshotSelection choice = member.isPresent() ? forMember(store, member.get(), log) : store.choose();
+        return withoutGoingBack(choice, log);
+    }
+
+    /**
+     * A member uses its own highest snapshot that its log continues. A snapshot that was copied in counts only if the
+     * member has none of its own: the group, not the disk, decides what data a member has.
+     */
+    private static SnapshotSelection forMember(SnapshotStore store, StoredIdentity identity, Optional<WalSummary> log)
+            throws IOException {
+        List<SnapshotCandidate> candidates = new ArrayList<>(store.found());
+        candidates.sort((a, b) -> Boolean.compare(a.broughtIn(), b.broughtIn()));
+        Optional<SnapshotCandidate> chosen = Optional.empty();
+        List<SnapshotCandidate> others = new ArrayList<>();
+        for (SnapshotCandidate candidate : candidates) {
+            boolean eligible = chosen.isEmpty() && isUsableFor(identity, log, candidate);
+            SnapshotCandidate checked = eligible ? store.verifiedToBuildOn(candidate) : candidate;
+            if (eligible && checked.isUsable()) {
+                chosen = Optional.of(checked);
+            } else {
+                others.add(checked);
+            }
+        }
+        return new SnapshotSelection(
+                chosen.flatMap(SnapshotCandidate::snapshot),
+                chosen.map(SnapshotCandidate::broughtIn).orElse(false),
+                others);
+    }
+
+    static boolean isUsableFor(StoredIdentity identity, Optional<WalSummary> log, SnapshotCandidate candidate) {
+        if (!candidate.isUsable()) {
+            return false;
+        }
+        SnapshotManifest manifest = candidate.snapshot().orElseThrow().manifest();
+        boolean ownHistory = manifest.clusterId().equals(identity.clusterId()) && manifest.epoch() <= identity.epoch();
+        WalContinuity fit = log.map(facts -> facts.fits(manifest)).orElse(WalContinuity.BEHIND);
+        return ownHistory
+                && (fit == WalContinuity.CONTINUES || (fit == WalContinuity.BEHIND && !candidate.broughtIn()));
+    }
+
+    /**
+     * If there is a damaged snapshot with a higher index, an older one is used only if the log covers everything up to
+     * and beyond the damaged one. Otherwise the node would silently go back in time.
+     */
+    private static SnapshotSelection withoutGoingBack(SnapshotSelection choice, Optional<WalSummary> log) {
+        if (choice.chosen().isEmpty()) {
+            return choice;
+        }
+        PublishedSnapshot chosen = choice.chosen().get();
+        long reached = log.filter(facts -> facts.fits(chosen.manifest()) == WalContinuity.CONTINUES)
+                .map(WalSummary::lastIndex)
+                .orElse(0L);
+        Optional<SnapshotCandidate> beyond = choice.others().stream()
+                .filter(other -> !other.isUsable() && other.broughtIn() == choice.broughtIn())
+                .filter(other -> other.index() > chosen.manifest().index() && other.index() > reached)
+                .findFirst();
+        if (beyond.isEmpty()) {
+            return choice;
+        }
+        String damaged = beyond.get().directory().getFileName().toString();
+        String reason = "is intact but older than " + damaged
+                + ", and the log does not cover the entries between them. To use the older snapshot anyway, move "
+                + damaged + " away";
+        SnapshotCandidate rejected =
+                new SnapshotCandidate(chosen.directory(), Optional.of(chosen), "", choice.broughtIn()).rejected(reason);
+        return new SnapshotSelection(
+                Optional.empty(),
+                false,
+                Stream.concat(choice.others().stream(), Stream.of(rejected)).toList());
+    }
+
+    /** @param strangers what stands in {@code snapshots/} and is no snapshot */
+    static SnapshotDirStatus found(SnapshotSelection choice, boolean member, List<Path> strangers) {
+        if (choice.chosen().isPresent()) {
+            return choice.broughtIn() ? SnapshotDirStatus.BROUGHT_IN : SnapshotDirStatus.VALID;
+        }
+        if (!member) {
+            return choice.others().isEmpty() && strangers.isEmpty()
+                    ? SnapshotDirStatus.ABSENT
+                    : SnapshotDirStatus.INVALID;
+        }
+        // A snapshot that somebody copied in does not belong to a member; a damaged one of its own may.
+        boolean onlyForeign = choice.others().stream().allMatch(other -> other.isUsable() || other.broughtIn())
+                && choice.others().stream().anyMatch(SnapshotCandidate::isUsable);
+        return choice.others().isEmpty() || onlyForeign ? SnapshotDirStatus.ABSENT : SnapshotDirStatus.INVALID;
+    }
+
+    /** For the operator. */
+    static String text(SnapshotSelection choice, List<Path> strangers) {
+        if (choice.chosen().isPresent()) {
+            SnapshotManifest manifest = choice.chosen().get().manifest();
+            return "snapshot " + choice.chosen().get().directory().getFileName()
+                    + (choice.broughtIn() ? " (copied in by an operator, verified)" : "")
+                    + " of cluster " + manifest.clusterId() + " epoch " + manifest.epoch() + ", "
+                    + manifest.keyCount() + " keys, as of "
+                    + Instant.ofEpochMilli(manifest.stampMillis());
+        }
+        String all = Stream.concat(
+                        choice.others().stream().map(StartupSnapshotSelector::text),
+                        strangers.stream().map(path -> path.getFileName() + ": is not a snapshot-<index>/ directory"))
+                .collect(Collectors.joining(", "));
+        return all.isEmpty() ? "no snapshots" : all;
+    }
+
+    private static String text(SnapshotCandidate other) {
+        return other.directory().getFileName() + ": "
+                + (other.isUsable()
+                        ? "ends at entry " + other.index() + ", and this node's log does not continue from there"
+                        : other.problem());
+    }
+}

@@ -1,0 +1,164 @@
+package io.raftkv.node.bootstrap;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.snapshot.SnapshotManifest;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalReport;
+import io.raftkv.wal.WalScanner;
+import io.raftkv.wal.WalVerdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** What a scan of {@code *.wal} found, and how the log fits a snapshot. Changes nothing on disk. */
+final class WalSummary {
+    private final WalReport report;
+    private final TreeMap<Long, Long> termFrom;
+    private final Optional<WalEntry> lastConfiguration;
+
+    private WalSummary(WalReport report, TreeMap<Long, Long> termFrom, Optional<WalEntry> lastConfiguration) {
+        this.report = report;
+        this.termFrom = termFrom;
+        this.lastConfiguration = lastConfiguration;
+    }
+
+    static WalSummary scan(Disk disk, Path directory) throws IOException {
+        TreeMap<Long, Long> termFrom = new TreeMap<>();
+        WalEntry[] configuration = new WalEntry[1];
+        WalReport report = new WalScanner(disk, directory).run((entry, file, offset, length) -> {
+            if (termFrom.isEmpty() || termFrom.lastEntry().getValue() != entry.term()) {
+                termFrom.put(entry.index(), entry.term());
+            }
+            if (entry.type() == WalEntryType.CONFIGURATION) {
+                configuration[0] = entry;
+            }
+        });
+        return new WalSummary(report, termFrom, Optional.ofNullable(configuration[0]));
+    }
+
+    /** Compares cluster, epoch, term and index, like Raft's log matching (Raft paper, section 5.3). */
+    WalContinuity fits(SnapshotManifest manifest) {
+        WalContinuity alone = alone(manifest.clusterId());
+        if (alone != WalContinuity.CONTINUES) {
+            return alone;
+        }
+        long index = manifest.index();
+        if (index + 1 < report.firstIndex()) {
+            return WalContinuity.APART;
+        }
+        if (index > report.lastIndex()) {
+            // After a reset, a log starts where its snapshot ended, and does not know the term there.
+            return index + 1 == report.firstIndex() && termBeforeFits(manifest) && epochFits(manifest)
+                    ? WalContinuity.CONTINUES
+                    : WalContinuity.BEHIND;
+        }
+        boolean sameTerm = index < report.firstIndex() ? termBeforeFits(manifest) : termAt(index) == manifest.term();
+        return sameTerm && epochFits(manifest) ? WalContinuity.CONTINUES : WalContinuity.APART;
+    }
+
+    /**
+     * How well the log can be used without a snapshot.
+     *
+     * @param expected cluster that it must belong to; any one will do when empty
+     */
+    WalContinuity fitsNothing(Optional<UUID> expected) {
+        if (report.segments().isEmpty()) {
+            return report.verdict().usable() ? WalContinuity.CONTINUES : WalContinuity.DAMAGED;
+        }
+        WalContinuity alone = alone(expected.orElseGet(() -> clusterId().orElseThrow()));
+        return alone == WalContinuity.CONTINUES && report.firstIndex() > 1 ? WalContinuity.APART : alone;
+    }
+
+    private WalContinuity alone(UUID expected) {
+        WalVerdict verdict = report.verdict();
+        if (verdict instanceof WalVerdict.ForeignCluster) {
+            return WalContinuity.FOREIGN;
+        }
+        if (verdict instanceof WalVerdict.NotContiguous) {
+            return WalContinuity.APART;
+        }
+        if (!verdict.usable()) {
+            return WalContinuity.DAMAGED;
+        }
+        return clusterId().filter(found -> !found.equals(expected)).isPresent()
+                ? WalContinuity.FOREIGN
+                : WalContinuity.CONTINUES;
+    }
+
+    private boolean termBeforeFits(SnapshotManifest manifest) {
+        return report.termBefore() == 0 || report.termBefore() == manifest.term();
+    }
+
+    /**
+     * Within one epoch, an index has only one content. A segment may have a higher epoch than the snapshot only if it
+     * starts right after it: then that epoch was founded from the snapshot.
+     */
+    private boolean epochFits(SnapshotManifest manifest) {
+        long index = manifest.index();
+        for (SegmentInfo segment : report.segments()) {
+            if (segment.firstIndex() <= index && index <= segment.lastIndex()) {
+                return segment.epoch() == manifest.epoch();
+            }
+        }
+        return report.segments().isEmpty() || report.segments().get(0).epoch() >= manifest.epoch();
+    }
+
+    private long termAt(long index) {
+        return termFrom.floorEntry(index).getValue();
+    }
+
+    /** Of the first segment; empty when no segment could be read. */
+    Optional<UUID> clusterId() {
+        return report.segments().stream().findFirst().map(SegmentInfo::clusterId);
+    }
+
+    WalReport report() {
+        return report;
+    }
+
+    /** The index from which on each term holds. */
+    NavigableMap<Long, Long> termFrom() {
+        return Collections.unmodifiableNavigableMap(termFrom);
+    }
+
+    long lastIndex() {
+        return report.lastIndex();
+    }
+
+    long lastTerm() {
+        return report.lastTerm();
+    }
+
+    /** The highest epoch of any segment, 0 without segments. */
+    long highestEpoch() {
+        return report.segments().stream().mapToLong(SegmentInfo::epoch).max().orElse(0);
+    }
+
+    /** The members according to the last configuration in the log, with the index of that entry. */
+    Optional<LoggedConfiguration> configuration() {
+        return lastConfiguration.map(
+                entry -> new LoggedConfiguration(entry.index(), GroupConfiguration.decode(entry.payload())));
+    }
+
+    /** For the operator: how far it reaches, until when, and what is wrong with it. */
+    String text() {
+        String range = report.isEmpty()
+                ? "no entries, the next one is " + report.firstIndex()
+                : "entries " + report.firstIndex() + " to " + report.lastIndex() + ", starting in "
+                        + report.segments().get(0).file().getFileName()
+                        + (report.lastStampMillis() == 0
+                                ? ""
+                                : ", the last one from " + Instant.ofEpochMilli(report.lastStampMillis()));
+        return report.verdict() instanceof WalVerdict.Whole
+                ? range
+                : report.verdict().describe() + "; before it " + range;
+    }
+}

@@ -1,0 +1,267 @@
+package io.raftkv.node.cluster;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.api.cluster.LeaseResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link LeaseService} of a running node. It runs on the thread of {@link LeaderExecutor}, like every change that a lease
+ * protects, so nobody can take the lease over between the check and the change.
+ *
+ * <p>The leader decides whether a lease has expired, by the time that has passed on its own clock since it first saw
+ * the record. Clocks of two machines are never compared. A new leader therefore starts a full time to live again: a
+ * lease may last longer than agreed, but never shorter.
+ */
+public final class OperationLeaseService implements LeaseService {
+    static final Duration TTL_MIN = Duration.ofSeconds(1);
+    static final Duration TTL_DEFAULT = Duration.ofMinutes(1);
+    static final Duration TTL_MAX = Duration.ofMinutes(10);
+
+    private static final Logger log = LoggerFactory.getLogger(OperationLeaseService.class);
+    private static final int TEXT_MAX = 200;
+
+    private final LeaseRecord record;
+    private final MembershipWriter changes;
+    private final LeaderExecutor duties;
+    private final ServingGate gate;
+    private final LongSupplier nanoTime;
+    private final LongSupplier clockMillis;
+    private long seenRevision = -1;
+    private long seenNanos;
+
+    public OperationLeaseService(
+            LeaseRecord record,
+            MembershipWriter changes,
+            LeaderExecutor duties,
+            ServingGate gate,
+            LongSupplier nanoTime,
+            LongSupplier clockMillis) {
+        this.record = record;
+        this.changes = changes;
+        this.duties = duties;
+        this.gate = gate;
+        this.nanoTime = nanoTime;
+        this.clockMillis = clockMillis;
+    }
+
+    /** This node has just become leader. What it saw in an earlier term says nothing about renewals since then. */
+    public synchronized void leadershipGained() {
+        seenRevision = -1;
+    }
+
+    /** Called regularly by {@link LeaderExecutor}: the time to live of a lease is counted from here. */
+    public synchronized void look() {
+        long revision = record.current().revision();
+        if (revision != seenRevision) {
+            seenRevision = revision;
+            seenNanos = nanoTime.getAsLong();
+        }
+    }
+
+    @Override
+    public LeaseResponse current() {
+        VersionedRecord<OperationLease> now = record.current();
+        if (!now.value().isHeld() || !changes.leads()) {
+            return now.value().response();
+        }
+        look();
+        return now.value().response().expiringIn(left(now.value()));
+    }
+
+    @Override
+    public CompletableFuture<LeaseResponse> acquire(LeaseRequest request) {
+        String holder = text("holder", request.holder());
+        String operation = text("operation", request.operation());
+        Duration ttl = ttl(request.ttlMs());
+        return onLeader(() -> {
+            VersionedRecord<OperationLease> now = record.current();
+            boolean inForce = isInForce(now);
+            if (inForce
+                    && (request.takeOver() == null
+                            || request.takeOver() != now.value().lease())) {
+                throw held(now.value());
+            }
+            OperationLease next = now.value().next(holder, operation, clockMillis.getAsLong(), ttl);
+            write(now, next);
+            log.info(
+                    "lease given lease={} holder=\"{}\" operation=\"{}\" taken_over={}",
+                    next.lease(),
+                    holder,
+                    operation,
+                    inForce);
+            return next.response();
+        });
+    }
+
+    @Override
+    public CompletableFuture<LeaseResponse> renew(long lease) {
+        return onLeader(() -> {
+            VersionedRecord<OperationLease> now = record.current();
+            requireCurrent(lease, now.value());
+            write(now, now.value());
+            return now.value().response();
+        });
+    }
+
+    @Override
+    public CompletableFuture<LeaseResponse> release(long lease) {
+        return onLeader(() -> {
+            VersionedRecord<OperationLease> now = record.current();
+            if (now.value().lease() != lease || !now.value().isHeld()) {
+                return now.value().response();
+            }
+            write(now, now.value().givenBack());
+            log.info("lease released lease={}", lease);
+            return now.value().givenBack().response();
+        });
+    }
+
+    /**
+     * Called on the thread of {@link LeaderExecutor}, directly before a change.
+     *
+     * @param lease that the caller names; a caller without one may change the cluster only while nobody holds the lease
+     * @throws ApiException LEASE_LOST or LEASE_HELD
+     */
+    public void require(OptionalLong lease) {
+        changes.awaitLeadership();
+        VersionedRecord<OperationLease> now = record.current();
+        if (lease.isPresent()) {
+            requireCurrent(lease.getAsLong(), now.value());
+        } else if (isInForce(now)) {
+            throw held(now.value());
+        }
+    }
+
+    /** What {@link #require} does for a change that needs no lease. */
+    public void awaitLeadership() {
+        changes.awaitLeadership();
+    }
+
+    /** An expired lease that nobody else took is still the only one. Its holder was slow, and may continue. */
+    private static void requireCurrent(long lease, OperationLease now) {
+        if (now.lease() != lease || !now.isHeld()) {
+            throw new ApiException(
+                    ErrorCode.LEASE_LOST,
+                    "lease " + lease + " is no longer valid: "
+                            + (now.isHeld()
+                                    ? now.holder() + " holds lease " + now.lease() + " for " + now.operation()
+                                    : "it was released")
+                            + "; nothing was changed");
+        }
+    }
+
+    private boolean isInForce(VersionedRecord<OperationLease> lease) {
+        look();
+        return lease.value().isHeld() && age() <= lease.value().ttlMillis();
+    }
+
+    private synchronized long age() {
+        return Duration.ofNanos(nanoTime.getAsLong() - seenNanos).toMillis();
+    }
+
+    private long left(OperationLease lease) {
+        return Math.max(0, lease.ttlMillis() - age());
+    }
+
+    private ApiException held(OperationLease lease) {
+        return new ApiException(
+                ErrorCode.LEASE_HELD,
+                lease.holder() + " holds lease " + lease.lease() + " for '" + lease.operation() + "' since "
+                        + lease.response().since() + "; it expires in "
+                        + Duration.ofMillis(left(lease)).toSeconds()
+                        + " s unless it is renewed. It can also be taken over by its number");
+    }
+
+    private void write(VersionedRecord<OperationLease> from, OperationLease to) {
+        changes.write(List.of(LeaseRecord.unchanged(from)), LeaseRecord.put(to));
+    }
+
+    private <T> CompletableFuture<T> onLeader(Callable<T> request) {
+        return duties.asLeader(gate, changes, request);
+    }
+
+    private static String text(String field, String value) {
+        if (value == null || value.isBlank()) {
+            throw new ApiException(ErrorCode.BAD_REQUEST, "field '" + field + "' is missing");
+        }
+        if (value.length() > TEXT_MAX || value.chars().anyMatch(Character::isISOControl)) {
+            throw new ApiException(
+                    ErrorCode.BAD_REQUEST,
+                    "field '" + field + "' must be one line of at most " + TEXT_MAX + " characters");
+        }
+        return value;
+    }
+
+    private static Duration ttl(Long millis) {
+        Duration ttl = millis == null ? TTL_DEFAULT : Duration.ofMillis(millis);
+        if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+            throw new ApiException(
+                    ErrorCode.BAD_REQUEST,
+                    "field 'ttl_ms' must be between " + TTL_MIN.toMillis() + " and " + TTL_MAX.toMillis());
+        }
+        return ttl;
+    }
+
+    /**
+     * Who may change the cluster now, as stored in the state. The record stays when a lease ends, so that its number is
+     * never used again.
+     *
+     * @param lease number of this lease, one more than that of the lease before
+     * @param holder {@code null} when the lease was released
+     * @param sinceMillis when it was given, by the clock of the leader that gave it; for people only
+     * @param ttlMillis how long the lease lasts after its last renewal
+     */
+    public record OperationLease(long lease, String holder, String operation, long sinceMillis, long ttlMillis) {
+        /** Before the first one. */
+        static final OperationLease NONE = new OperationLease(0, null, null, 0, 0);
+
+        /**
+         * Numbers reserved between two epochs. With one lease every ten seconds, they last more than a hundred days.
+         */
+        static final long PER_EPOCH_MAX = 1_000_000;
+
+        boolean isHeld() {
+            return holder != null;
+        }
+
+        OperationLease next(String nextHolder, String nextOperation, long nowMillis, Duration ttl) {
+            return new OperationLease(lease + 1, nextHolder, nextOperation, nowMillis, ttl.toMillis());
+        }
+
+        /**
+         * A lease that nobody holds, with a number higher than any lease of the previous epoch can have. The state that
+         * an epoch starts with may be older than the last leases, and their holders must not be mistaken for the holder
+         * of a new one.
+         */
+        public OperationLease inNextEpoch() {
+            return new OperationLease(lease + PER_EPOCH_MAX, null, null, 0, 0);
+        }
+
+        OperationLease givenBack() {
+            return new OperationLease(lease, null, null, 0, 0);
+        }
+
+        LeaseResponse response() {
+            return isHeld()
+                    ? new LeaseResponse(
+                            lease,
+                            true,
+                            holder,
+                            operation,
+                            Instant.ofEpochMilli(sinceMillis).toString(),
+                            ttlMillis,
+                            null)
+                    : LeaseResponse.free(lease);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.raftkv.node.cluster;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.node.bootstrap.AgentFormats;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first use of a time to live or a session, which closes the way back to version 1.1. It happens on the thread of {@link
+ * LeaderExecutor}, like joins: so no earlier program gets in between the look at the members and the first entry of version 2.
+ */
+public final class TtlFeatureGate {
+    private static final Logger log = LoggerFactory.getLogger(TtlFeatureGate.class);
+
+    private final BooleanSupplier inUse;
+    private final MemberDirectory members;
+    private final MembershipWriter changes;
+    private final OperationLeaseService leases;
+    private final LeaderExecutor duties;
+    private final ServingGate gate;
+    /** Shared by all who come while it is under way: that thread takes only a few requests at a time. */
+    private CompletableFuture<Boolean> raising = CompletableFuture.completedFuture(false);
+
+    /** @param inUse whether this node has applied an entry of version 2 */
+    public TtlFeatureGate(
+            BooleanSupplier inUse,
+            MemberDirectory members,
+            MembershipWriter changes,
+            OperationLeaseService leases,
+            LeaderExecutor duties,
+            ServingGate gate) {
+        this.inUse = inUse;
+        this.members = members;
+        this.changes = changes;
+        this.leases = leases;
+        this.duties = duties;
+        this.gate = gate;
+    }
+
+    /** Followers ask this too before they forward: an earlier leader would not know what is meant. */
+    public Optional<ApiException> refusal() {
+        List<String> earlier =
+                inUse.getAsBoolean() ? List.of() : FormatNegotiation.tooOldFor(AgentFormats.TIMED, members);
+        return earlier.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ApiException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "the agent on " + String.join(", ", earlier)
+                                + " is too old for TTLs and sessions. Remedy: upgrade it (raftkvctl runbook show"
+                                + " upgrade)"));
+    }
+
+    /**
+     * Completes when timed commands may be proposed.
+     *
+     * @return whether this call was the first use
+     */
+    public CompletableFuture<Boolean> raise(String caller) {
+        return inUse.getAsBoolean() ? CompletableFuture.completedFuture(false) : raiseOnce(caller);
+    }
+
+    private synchronized CompletableFuture<Boolean> raiseOnce(String caller) {
+        if (!raising.isDone()) {
+            return raising.thenApply(first -> false);
+        }
+        raising = duties.asLeader(gate, changes, () -> {
+            if (inUse.getAsBoolean()) {
+                return false;
+            }
+            refusal().ifPresent(refusal -> {
+                throw refusal;
+            });
+            requireNoOperation();
+            changes.tick();
+            log.info(
+                    "first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
+            return true;
+        });
+        return raising;
+    }
+
+    /** It might be bringing an earlier version back. */
+    private void requireNoOperation() {
+        try {
+            leases.require(OptionalLong.empty());
+        } catch (ApiException refused) {
+            if (refused.code() != ErrorCode.LEASE_HELD) {
+                throw refused;
+            }
+            throw new ApiException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "TTLs and sessions cannot be used for the first time while an operation is changing"
+                            + " the cluster. Try again when that operation has finished");
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.raftkv.node.expiry;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.auth.Caller;
+import io.raftkv.auth.CallerKind;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.write.RequestTrace;
+import io.raftkv.statemachine.ExpiryKind;
+import io.raftkv.statemachine.KeyExpiry;
+import io.raftkv.statemachine.KeySpaceReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * {@link SessionService} of a running node. A renewal writes nothing: it stays in the leader's memory, and is answered after a
+ * ReadIndex round. So a leader that was deposed confirms none, and the full time that its successor gives to every session
+ * covers all that were confirmed.
+ */
+public final class RaftSessionService implements SessionService {
+    /** Every node keeps all of them in memory. */
+    static final int SESSIONS_MAX = 100_000;
+
+    private final ExpiryState deadlines;
+    private final LeaderOperations node;
+    private final ExpiryScheduler expiry;
+    private final KeySpaceReader state;
+    private final Executor readers;
+    private final LongAdder renewed = new LongAdder();
+    private final LongAdder lost = new LongAdder();
+    private final LongAdder closed = new LongAdder();
+
+    /** @param readers for what may wait for the disk, or takes long */
+    public RaftSessionService(
+            ExpiryState deadlines,
+            LeaderOperations node,
+            ExpiryScheduler expiry,
+            KeySpaceReader state,
+            Executor readers) {
+        this.deadlines = deadlines;
+        this.node = node;
+        this.expiry = expiry;
+        this.state = state;
+        this.readers = readers;
+    }
+
+    @Override
+    public CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
+        String by = owner(caller);
+        Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by));
+        return unless(node.refusal().or(node::shortage).or(this::crowded), () -> raiseFormats(caller, trace))
+                .thenCompose(raised -> node.submit(open))
+                .thenApply(result -> new ActiveSession(
+                        ((CommandResult.SessionOpened) result).id(), name, by, ttl.toMillis(), ttl.toMillis()));
+    }
+
+    private Optional<ApiException> crowded() {
+        return deadlines.sessions.size() < SESSIONS_MAX
+                ? Optional.empty()
+                : Optional.of(new ApiException(
+                        ErrorCode.OVERLOADED,
+                        "the limit of " + SESSIONS_MAX
+                                + " sessions has been reached: attach several keys to one session, or give them a"
+                                + " TTL"));
+    }
+
+    @Override
+    public CompletableFuture<ActiveSession> renew(Caller caller, long id) {
+        return confirmed().thenCompose(term -> {
+            Optional<ActiveSession> session = find(caller, Role.WRITE, id);
+            if (session.isEmpty()) {
+                lost.increment();
+                throw SessionService.lost(id);
+            }
+            if (deadlines.sessions.renew(id, term)) {
+                renewed.increment();
+                return CompletableFuture.completedFuture(session.get());
+            }
+            // Its end may be in the log already, or may never get there. The client is told what becomes of it.
+            return expiry.end(id, term).thenCompose(ended -> renew(caller, id));
+        });
+    }
+
+    @Override
+    public CompletableFuture<?> close(Caller caller, long id) {
+        return confirmed().thenCompose(term -> {
+            if (require(caller, Role.WRITE, id).by().isEmpty() && !caller.has(Role.WRITE)) {
+                throw new ApiException(
+                        ErrorCode.FORBIDDEN,
+                        "session " + id + " was opened without credentials, and may have keys that this token may not"
+                                + " write: stop renewing it instead");
+            }
+            return endWholly(id).thenRun(closed::increment);
+        });
+    }
+
+    private CompletableFuture<Void> endWholly(long id) {
+        return node.submit(new Command.EndSession(id, 0))
+                .thenCompose(result -> result instanceof CommandResult.SessionEnded ended && !ended.whole()
+                        ? endWholly(id)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int keysMax) {
+        return confirmed()
+                .thenApplyAsync(
+                        term -> {
+                            ActiveSession session = require(caller, Role.READ, id);
+                            List<Bytes> keys = new ArrayList<>();
+                            state.scan(KeyNamespace.SYSTEM, KeyExpiry.with(id).entries(), false, (entry, value) -> {
+                                keys.add(ExpiryKind.SESSION.keyOf(entry));
+                                return keys.size() < keysMax;
+                            });
+                            return new SessionWithKeys(session, keys);
+                        },
+                        readers);
+    }
+
+    @Override
+    public CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int most) {
+        return confirmed()
+                .thenApplyAsync(
+                        term -> deadlines.sessions.list(after, most, session -> may(caller, Role.READ, session)),
+                        readers);
+    }
+
+    /** Whether a session lives is for the state machine to say. Whose it is never changes, so that is checked here. */
+    @Override
+    public CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace) {
+        Set<Long> ids = new HashSet<>();
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Put put && put.lifetime() instanceof ExpiryPolicy.Session session) {
+                ids.add(session.id());
+            }
+        }
+        return unless(node.refusal(), () -> requireAll(caller, ids).thenCompose(known -> raiseFormats(caller, trace)));
+    }
+
+    /** One that is not known here may be one that a new leader has still to apply. */
+    private CompletableFuture<Void> requireAll(Caller caller, Set<Long> ids) {
+        return ids.stream().allMatch(id -> find(caller, Role.WRITE, id).isPresent())
+                ? CompletableFuture.completedFuture(null)
+                : confirmed().thenRun(() -> ids.forEach(id -> require(caller, Role.WRITE, id)));
+    }
+
+    @Override
+    public long millisUntil(long deadline) {
+        return Math.max(0, deadline - deadlines.nowMillis());
+    }
+
+    @Override
+    public SessionStats figures() {
+        return new SessionStats(
+                deadlines.sessions.size(),
+                renewed.sum(),
+                lost.sum(),
+                closed.sum(),
+                expiry.endedSessions(),
+                expiry.expiredKeys(),
+                expiry.backlogMillis());
+    }
+
+    private CompletableFuture<Void> raiseFormats(Caller caller, RequestTrace trace) {
+        return node.raiseFormats(caller.name()).thenAccept(first -> {
+            if (first) {
+                trace.markFormatsRaised();
+            }
+        });
+    }
+
+    /** @return the term in which this node leads */
+    private CompletableFuture<Long> confirmed() {
+        long term = deadlines.clock.term();
+        return unless(node.refusal(), () -> node.confirm(term).thenApply(led -> term));
+    }
+
+    private ActiveSession require(Caller caller, Role role, long id) {
+        return find(caller, role, id).orElseThrow(() -> SessionService.lost(id));
+    }
+
+    private Optional<ActiveSession> find(Caller caller, Role role, long id) {
+        return deadlines.sessions.find(id).filter(session -> may(caller, role, session));
+    }
+
+    private static boolean may(Caller caller, Role role, ActiveSession session) {
+        return caller.has(role) || session.by().isEmpty() || session.by().equals(owner(caller));
+    }
+
+    private static String owner(Caller caller) {
+        return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT ? caller.name() : "";
+    }
+
+    private static <T> CompletableFuture<T> unless(
+            Optional<ApiException> refusal, Supplier<CompletableFuture<T>> request) {
+        return refusal.<CompletableFuture<T>>map(CompletableFuture::failedFuture)
+                .orElseGet(request);
+    }
+}

@@ -1,0 +1,141 @@
+package io.raftkv.node.fencing;
+
+import io.raftkv.api.cluster.PeerHello;
+import io.raftkv.node.bootstrap.PeerClient;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.VersionedRecord;
+import io.raftkv.raft.PeerAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Asks a member back after a hello arrived in its name. The question goes to the address in the member records, and
+ * only the answer from there counts. So a stranger who reaches the port can make a node ask, at most once a second per
+ * member, but cannot do more. Safe for any thread.
+ */
+public final class HelloVerifier {
+    /** Minimum time between two questions to one member, however many hellos arrive in its name. */
+    static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final NodeIdentity self;
+    private final boolean takesPlain;
+    private final MemberDirectory directory;
+    private final PeerClient client;
+    private final Supplier<PeerHello> mine;
+    private final Consumer<PeerHello> answered;
+    private final LongSupplier nanoClock;
+    // Keyed by member id, so strangers cannot make it grow.
+    private final Map<String, Long> askedAtNanos = new ConcurrentHashMap<>();
+
+    /**
+     * @param takesPlain whether this node itself serves requests without TLS
+     * @param answered hears what the member itself says, on any thread
+     */
+    public HelloVerifier(
+            NodeIdentity self,
+            boolean takesPlain,
+            MemberDirectory directory,
+            PeerClient client,
+            Supplier<PeerHello> mine,
+            Consumer<PeerHello> answered,
+            LongSupplier nanoClock) {
+        this.self = self;
+        this.takesPlain = takesPlain;
+        this.directory = directory;
+        this.client = client;
+        this.mine = mine;
+        this.answered = answered;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Asks the member back if the hello contains something new about it.
+     *
+     * @param fromMember whether its sender has the cluster token, which the question will carry
+     */
+    public void consider(PeerHello hello, boolean fromMember) {
+        if (hello.nodeId() == null
+                || hello.nodeId().equals(self.nodeId())
+                || PeerHello.STARTING.equals(hello.state())
+                || !self.clusterId().toString().equals(hello.clusterId())) {
+            return;
+        }
+        VersionedRecord<MemberRecord> known = directory.contents().members().get(hello.nodeId());
+        if (known == null || !isNews(known.value(), hello)) {
+            return;
+        }
+        Optional<String> url = fromMember
+                ? address(known.value(), hello)
+                : Optional.ofNullable(known.value().http());
+        if (url.isEmpty() || !mayAsk(hello.nodeId())) {
+            return;
+        }
+        client.hello(url.get(), mine.get()).whenComplete((answer, failure) -> {
+            if (answer != null && hello.nodeId().equals(answer.nodeId())) {
+                answered.accept(answer);
+            }
+        });
+    }
+
+    private boolean isNews(MemberRecord member, PeerHello hello) {
+        return hello.epoch() > self.epoch()
+                || hello.bootId() > member.bootId()
+                || !Objects.equals(hello.http(), member.http());
+    }
+
+    /**
+     * Where to ask. A member may have moved to another port or to TLS, and then says so from there. Another host is
+     * believed only if an operator says so, and giving up TLS only by a node that does not insist on it either.
+     */
+    private Optional<String> address(MemberRecord member, PeerHello hello) {
+        Optional<String> recorded = Optional.ofNullable(member.http());
+        if (hello.http() == null || recorded.filter(hello.http()::equals).isPresent()) {
+            return recorded;
+        }
+        return hello.http().equals(member.announcedHttp()) || isNeighbour(member, hello.http())
+                ? Optional.of(hello.http())
+                : recorded;
+    }
+
+    private boolean isNeighbour(MemberRecord member, String http) {
+        URI claimed;
+        try {
+            claimed = new URI(http);
+        } catch (URISyntaxException e) {
+            return false;
+        }
+        String host = claimed.getHost();
+        boolean isBase = host != null
+                && claimed.getPort() > 0
+                && claimed.getRawAuthority().equals(host + ":" + claimed.getPort())
+                && http.endsWith(claimed.getRawAuthority());
+        boolean sameHost = isBase
+                && (host.equals(PeerAddress.parse(member.address()).host())
+                        || member.http() != null
+                                && host.equals(URI.create(member.http()).getHost()));
+        boolean encrypted = "https".equals(claimed.getScheme());
+        boolean plain = "http".equals(claimed.getScheme());
+        boolean wasEncrypted = member.http() != null && member.http().startsWith("https:");
+        return sameHost && (encrypted || plain && (takesPlain || !wasEncrypted));
+    }
+
+    private boolean mayAsk(String nodeId) {
+        long now = nanoClock.getAsLong();
+        boolean[] may = new boolean[1];
+        askedAtNanos.compute(nodeId, (id, last) -> {
+            may[0] = last == null || now - last >= PAUSE.toNanos();
+            return may[0] ? (Long) now : last;
+        });
+        return may[0];
+    }
+}

@@ -1,0 +1,94 @@
+package io.raftkv.node.member;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.cluster.LeaseRecord;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MemberIntent;
+import io.raftkv.node.cluster.MemberRecord;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.token.ReplicatedTokenStore;
+import io.raftkv.raft.RaftEngine;
+import io.raftkv.statemachine.KeySpaceReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first entry of an epoch, written by its founder. It opens the epoch, deletes the members, tombstones and lease
+ * that came with the founding snapshot, and records the founder. All of this is one entry, so no leader ever sees
+ * member records of an old epoch.
+ */
+public final class EpochInitializer {
+    private static final Logger log = LoggerFactory.getLogger(EpochInitializer.class);
+
+    private final NodeIdentity self;
+    private final RaftEngine engine;
+    private final KeySpaceReader state;
+    private final MemberDirectory directory;
+    private final LeaseRecord lease;
+    private final Supplier<List<Mutation>> tokenChanges;
+    private final Duration timeout;
+
+    /** @param tokenChanges see {@link ReplicatedTokenStore#forNewEpoch} */
+    public EpochInitializer(
+            NodeIdentity self,
+            RaftEngine engine,
+            KeySpaceReader state,
+            MemberDirectory directory,
+            LeaseRecord lease,
+            Supplier<List<Mutation>> tokenChanges,
+            Duration timeout) {
+        this.self = self;
+        this.engine = engine;
+        this.state = state;
+        this.directory = directory;
+        this.lease = lease;
+        this.tokenChanges = tokenChanges;
+        this.timeout = timeout;
+    }
+
+    /** Whether the state belongs to this epoch. Until then, no client may write. */
+    public boolean isOpen() {
+        return state.header().epoch() >= self.epoch();
+    }
+
+    void openIfNeeded() {
+        if (isOpen()) {
+            return;
+        }
+        try {
+            engine.propose(new CommandGroup(System.currentTimeMillis(), commands()))
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new ApiException(ErrorCode.NOT_READY, "the epoch is not open yet: " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
+        }
+        log.info("epoch opened cluster={} epoch={} founder={}", self.clusterId(), self.epoch(), self.nodeId());
+    }
+
+    /** The content of that entry. */
+    public List<Command> commands() {
+        List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
+        directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
+        directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.lift(id)));
+        mutations.add(MemberDirectory.put(new MemberRecord(self.description(), MemberIntent.VOTER)));
+        if (self.epoch() > 1) {
+            mutations.add(LeaseRecord.put(lease.current().value().inNextEpoch()));
+        }
+        return List.of(
+                new Command.OpenEpoch(self.epoch()), new Command.Write(KeyNamespace.SYSTEM, List.of(), mutations));
+    }
+}

@@ -1,0 +1,245 @@
+package io.raftkv.node.token;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.CreateTokenRequest;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.JwtRevocation;
+import io.raftkv.api.access.RotateTokenRequest;
+import io.raftkv.api.access.SecretHash;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.access.TokenChangeResponse;
+import io.raftkv.api.access.TokensResponse;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.cluster.FormatNegotiation;
+import io.raftkv.node.cluster.LeaderExecutor;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.MembershipWriter;
+import io.raftkv.node.cluster.NodeIdentity;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link TokenService} of a running node. Changes run on the thread of {@link LeaderExecutor}, like joins: so no node of an
+ * earlier version gets in between the check that all members read tokens and the first token.
+ */
+public final class RaftTokenService implements TokenService {
+    private static final Logger log = LoggerFactory.getLogger(RaftTokenService.class);
+    private static final Duration OVERLAP_MAX = Duration.ofDays(365);
+    private static final int SUBJECT_CHARS_MAX = 256;
+
+    private final NodeIdentity self;
+    private final ReplicatedTokenStore access;
+    private final MemberDirectory members;
+    private final MembershipWriter changes;
+    private final LeaderExecutor duties;
+    private final ServingGate gate;
+    private final LongSupplier revision;
+    private final Clock clock;
+
+    /** @param revision of this node's state */
+    public RaftTokenService(
+            NodeIdentity self,
+            ReplicatedTokenStore access,
+            MemberDirectory members,
+            MembershipWriter changes,
+            LeaderExecutor duties,
+            ServingGate gate,
+            LongSupplier revision,
+            Clock clock) {
+        this.self = self;
+        this.access = access;
+        this.members = members;
+        this.changes = changes;
+        this.duties = duties;
+        this.gate = gate;
+        this.revision = revision;
+        this.clock = clock;
+    }
+
+    @Override
+    public TokensResponse list(boolean withHashes) {
+        return access.list(revision.getAsLong(), withHashes);
+    }
+
+    @Override
+    public CompletableFuture<TokenChangeResponse> create(CreateTokenRequest request, String caller) {
+        String name = name(request.name());
+        SecretHash secret = secret(request.sha256());
+        List<Grant> grants = grants(request.grants());
+        requireFuture(request.expiresMs());
+        return change("made", name, () -> {
+            Optional<StoredToken> there = access.named(name);
+            if (there.isPresent()) {
+                if (isNewest(there.get(), secret)
+                        && there.get().grants().equals(grants)
+                        && Objects.equals(there.get().expiresMs(), request.expiresMs())) {
+                    return Optional.empty();
+                }
+                throw conflict("there is already a token '" + name
+                        + "'. Remedy: choose another name, or rotate the existing token: raftkvctl token"
+                        + " rotate " + name);
+            }
+            requireUnused(secret);
+            requireRoom();
+            String cluster = self.clusterId().toString();
+            return Optional.of(ReplicatedTokenStore.put(new StoredToken(
+                    name, cluster, grants, clock.millis(), caller, request.expiresMs(), List.of(secret), null)));
+        });
+    }
+
+    @Override
+    public CompletableFuture<TokenChangeResponse> rotate(RotateTokenRequest request) {
+        String name = name(request.name());
+        SecretHash secret = secret(request.sha256());
+        Long overlap = request.overlapMs();
+        if (overlap == null || overlap < 0 || overlap > OVERLAP_MAX.toMillis()) {
+            throw bad("field 'overlap_ms' must be between 0 and " + OVERLAP_MAX.toMillis());
+        }
+        requireFuture(request.expiresMs());
+        return change("rotated", name, () -> {
+            StoredToken token = existing(name);
+            if (isNewest(token, secret)) {
+                return Optional.empty();
+            }
+            requireUnused(secret);
+            List<SecretHash> secrets = new ArrayList<>(List.of(secret));
+            SecretHash before = token.secrets().get(0);
+            // The overlap never prolongs a secret, and never brings back one that has expired.
+            long until =
+                    Math.min(secret.sinceMs() + overlap, Objects.requireNonNullElse(token.expiresMs(), Long.MAX_VALUE));
+            if (until > secret.sinceMs()) {
+                secrets.add(new SecretHash(before.sha256(), before.sinceMs(), until));
+            }
+            return Optional.of(ReplicatedTokenStore.put(token.renewed(secrets, request.expiresMs())));
+        });
+    }
+
+    @Override
+    public CompletableFuture<TokenChangeResponse> revoke(String name) {
+        return change(
+                "revoked",
+                name(name),
+                () -> Optional.of(ReplicatedTokenStore.delete(existing(name).name())));
+    }
+
+    @Override
+    public CompletableFuture<TokenChangeResponse> deny(String subject) {
+        if (subject.isBlank()
+                || subject.length() > SUBJECT_CHARS_MAX
+                || subject.chars().anyMatch(Character::isISOControl)) {
+            throw bad("the name must be one line of at most " + SUBJECT_CHARS_MAX + " characters");
+        }
+        return change("denied", subject, () -> {
+            requireRoom();
+            long before = Math.max(clock.millis(), access.deniedBefore(subject));
+            return Optional.of(ReplicatedTokenStore.put(new JwtRevocation(subject, before)));
+        });
+    }
+
+    /** @param decision what to write; empty if that was done already */
+    private CompletableFuture<TokenChangeResponse> change(
+            String what, String name, Supplier<Optional<Mutation>> decision) {
+        return duties.asLeader(gate, changes, () -> {
+            if (gate.isClosed(NotServingReason.STARTING)) { // the entry that opens an epoch may replace all tokens
+                throw new ApiException(ErrorCode.NOT_READY, "this node is starting");
+            }
+            decision.get().ifPresent(mutation -> {
+                changes.write(List.of(), mutation);
+                log.info("token {} name=\"{}\"", what, name);
+            });
+            return new TokenChangeResponse(name, revision.getAsLong());
+        });
+    }
+
+    private StoredToken existing(String name) {
+        return access.named(name)
+                .orElseThrow(() -> new ApiException(ErrorCode.TOKEN_NOT_FOUND, "there is no token '" + name + "'"));
+    }
+
+    private static boolean isNewest(StoredToken token, SecretHash secret) {
+        return token.secrets().get(0).sha256().equals(secret.sha256());
+    }
+
+    private void requireUnused(SecretHash secret) {
+        if (access.find(secret.sha256()).isPresent()) {
+            throw conflict("another token already uses this secret: generate a new secret");
+        }
+    }
+
+    /** A member that does not know these records would refuse the new token, and take the revoked JWT. */
+    private void requireRoom() {
+        List<String> earlier = FormatNegotiation.tooOldFor(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
+        if (!earlier.isEmpty()) {
+            throw conflict("the agent on " + String.join(", ", earlier) + " is too old for tokens. Remedy: upgrade it"
+                    + " (raftkvctl runbook show upgrade); JWTs work with all versions");
+        }
+        if (access.size() >= TokenApi.TOKENS_MAX) {
+            throw conflict("the limit of " + TokenApi.TOKENS_MAX + " tokens has been reached: revoke unused tokens");
+        }
+    }
+
+    private static String name(String name) {
+        if (name == null || !TokenApi.NAME.matcher(name).matches()) {
+            throw bad("a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
+                    + " begin with a letter or digit");
+        }
+        return name;
+    }
+
+    private SecretHash secret(String sha256) {
+        if (sha256 == null || !sha256.matches("[0-9a-f]{64}")) {
+            throw bad("field 'sha256' must be the SHA-256 of the secret: 64 digits from 0-9 and a-f");
+        }
+        return new SecretHash(sha256, clock.millis(), null);
+    }
+
+    private static List<Grant> grants(List<Grant> grants) {
+        if (grants == null || grants.isEmpty() || grants.size() > TokenApi.GRANTS_MAX) {
+            throw bad("a token needs between 1 and " + TokenApi.GRANTS_MAX + " grants");
+        }
+        for (Grant grant : grants) {
+            if (grant == null || grant.role() == null || grant.role() == Role.PUBLIC) {
+                throw bad("the role of a grant must be monitor, read, write, backup or admin");
+            }
+            if (!grant.prefix().isEmpty() && grant.role() != Role.READ && grant.role() != Role.WRITE) {
+                throw bad("the role " + grant.role().label() + " applies to all keys and cannot have a prefix");
+            }
+            if (!StandardCharsets.UTF_8.newEncoder().canEncode(grant.prefix())
+                    || grant.prefix().getBytes(StandardCharsets.UTF_8).length > TokenApi.PREFIX_BYTES_MAX) {
+                throw bad("a prefix must be text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
+            }
+        }
+        return List.copyOf(grants);
+    }
+
+    private void requireFuture(Long expiresMillis) {
+        if (expiresMillis != null && expiresMillis <= clock.millis()) {
+            throw bad("field 'expires_ms' is in the past according to this node's clock; the value is in"
+                    + " milliseconds since 1970");
+        }
+    }
+
+    private static ApiException bad(String message) {
+        return new ApiException(ErrorCode.BAD_REQUEST, message);
+    }
+
+    private static ApiException conflict(String message) {
+        return new ApiException(ErrorCode.CONFLICT, message);
+    }
+}

@@ -1,0 +1,102 @@
+package io.raftkv.node.watch;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.statemachine.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The ranges that are watched, and which of them hold a key. A single key is found by its hash. Every other range is
+ * filed under a prefix that all its keys have, so a change costs one look for each length of prefix in use.
+ */
+final class WatchIndex {
+    private final Map<KeyRange, WatchTopic> all = new HashMap<>();
+    private final Map<Bytes, WatchTopic> byKey = new HashMap<>();
+    private final Map<Bytes, List<WatchTopic>> byPrefix = new HashMap<>();
+    /** How many topics have a prefix of each length. */
+    private final SortedMap<Integer, Integer> lengths = new TreeMap<>();
+
+    /** @param revision up to which changes were handed out */
+    WatchTopic join(KeyRange range, Watcher watcher, long revision) {
+        WatchTopic topic = all.get(range);
+        if (topic == null) {
+            topic = new WatchTopic(range, revision);
+            all.put(range, topic);
+            if (isOneKey(range)) {
+                byKey.put(range.start(), topic);
+            } else {
+                Bytes prefix = prefixOf(range);
+                byPrefix.computeIfAbsent(prefix, unseen -> new ArrayList<>(1)).add(topic);
+                lengths.merge(prefix.length(), 1, Integer::sum);
+            }
+        }
+        topic.watchers.add(watcher);
+        return topic;
+    }
+
+    void leave(WatchTopic topic, Watcher watcher) {
+        topic.watchers.remove(watcher);
+        if (!topic.watchers.isEmpty()) {
+            return;
+        }
+        all.remove(topic.range);
+        if (isOneKey(topic.range)) {
+            byKey.remove(topic.range.start());
+            return;
+        }
+        Bytes prefix = prefixOf(topic.range);
+        byPrefix.get(prefix).remove(topic);
+        byPrefix.remove(prefix, List.of());
+        lengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
+    }
+
+    Collection<WatchTopic> all() {
+        return all.values();
+    }
+
+    /** Adds those that hold this key. */
+    void find(Bytes key, List<WatchTopic> found) {
+        WatchTopic exact = byKey.get(key);
+        if (exact != null) {
+            found.add(exact);
+        }
+        for (int length : lengths.keySet()) {
+            if (length > key.length()) {
+                break;
+            }
+            for (WatchTopic topic : byPrefix.getOrDefault(first(key, length), List.of())) {
+                if (topic.range.contains(key)) {
+                    found.add(topic);
+                }
+            }
+        }
+    }
+
+    private static boolean isOneKey(KeyRange range) {
+        return range.equals(KeyRange.only(range.start()));
+    }
+
+    private static Bytes prefixOf(KeyRange range) {
+        Bytes start = range.start();
+        if (range.equals(KeyRange.prefix(start))) {
+            return start;
+        }
+        return range.end() == null
+                ? Bytes.EMPTY
+                : first(
+                        start,
+                        Math.max(
+                                0,
+                                Arrays.mismatch(start.unsafeArray(), range.end().unsafeArray())));
+    }
+
+    private static Bytes first(Bytes key, int length) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), length));
+    }
+}

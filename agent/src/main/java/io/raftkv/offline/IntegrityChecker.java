@@ -1,0 +1,223 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.command.CommandCodec;
+import io.raftkv.command.CommandFormatException;
+import io.raftkv.disk.Disk;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.node.bootstrap.ReplaceRemedy;
+import io.raftkv.node.bootstrap.StoredIdentity;
+import io.raftkv.raft.GroupConfiguration;
+import io.raftkv.rocks.RocksKeySpace;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotCandidate;
+import io.raftkv.snapshot.SnapshotStore;
+import io.raftkv.snapshot.SnapshotVerification;
+import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.StateTotals;
+import io.raftkv.wal.WalEntry;
+import io.raftkv.wal.WalEntryType;
+import io.raftkv.wal.WalReport;
+import io.raftkv.wal.WalScanner;
+import io.raftkv.wal.WalVerdict;
+import io.raftkv.wal.WalVerifier;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Reads every byte that a node needs, and lists everything that is wrong. Skips {@code state/} and {@code
+ * raft/snapshot/}, because a start rebuilds them.
+ */
+final class IntegrityChecker {
+    private static final String SNAPSHOT = "SNAPSHOT_DAMAGED";
+
+    private final Disk disk;
+    private final DataDirectoryReport reading;
+    private final String restore;
+    private final List<IntegrityFinding> findings = new ArrayList<>();
+
+    private IntegrityChecker(Disk disk, DataDirectoryReport reading) {
+        this.disk = disk;
+        this.reading = reading;
+        String nodeId = reading.identity().map(StoredIdentity::nodeId).orElse("NODE");
+        this.restore = "in a cluster, " + ReplaceRemedy.of(nodeId) + ". If the node runs standalone, restore a backup";
+    }
+
+    /** @throws IOException if a directory cannot be listed; a file that cannot be read is a finding */
+    static IntegrityReport of(Disk disk, DataDirectoryReport reading) throws IOException {
+        IntegrityChecker check = new IntegrityChecker(disk, reading);
+        check.raft();
+        check.published();
+        check.log();
+        for (SnapshotCandidate snapshot : reading.snapshots()) {
+            check.snapshot(snapshot);
+        }
+        check.together();
+        return new IntegrityReport(
+                reading.path().toString(),
+                reading.snapshots().size(),
+                reading.log().map(report -> report.segments().size()).orElse(0),
+                List.copyOf(check.findings));
+    }
+
+    private void raft() throws IOException {
+        Path raft = reading.path().resolve("raft");
+        if (reading.identity().isPresent()) {
+            return;
+        }
+        if (disk.exists(raft)) {
+            add(
+                    IntegritySeverity.DAMAGE,
+                    "VOTE_LOST",
+                    raft,
+                    null,
+                    reading.raftText(),
+                    "a node that has lost its vote must not vote again: " + restore);
+        } else {
+            add(
+                    IntegritySeverity.NOTE,
+                    "NO_MEMBER",
+                    raft,
+                    null,
+                    "missing: this directory does not belong to a member",
+                    "");
+        }
+    }
+
+    /** A member does not need this file. A founder needs it, to know which snapshot an operator restored. */
+    private void published() throws IOException {
+        SnapshotStore store = new SnapshotStore(disk, reading.path());
+        boolean needed = reading.identity().isEmpty() && reading.snapshots().size() > 1;
+        store.markDamage()
+                .ifPresent(problem -> add(
+                        needed ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING,
+                        "MARK_DAMAGED",
+                        reading.path().resolve("published"),
+                        null,
+                        problem,
+                        needed
+                                ? "keep only the snapshot that you want in snapshots/, or delete this file to use the"
+                                        + " newest one"
+                                : "nothing to do: the next start verifies all snapshots and writes this file again"));
+    }
+
+    private void log() throws IOException {
+        Optional<UUID> expected = reading.identity().map(StoredIdentity::clusterId);
+        for (WalVerdict verdict : WalVerifier.of(disk, reading.path(), expected)) {
+            if (verdict instanceof WalVerdict.Fault fault) {
+                add(
+                        IntegritySeverity.DAMAGE,
+                        "LOG_DAMAGED",
+                        fault.file(),
+                        fault.offsetBytes(),
+                        fault.reason(),
+                        restore);
+            } else if (verdict instanceof WalVerdict.TornTail torn) {
+                add(
+                        IntegritySeverity.NOTE,
+                        "TORN_TAIL",
+                        torn.file(),
+                        torn.offsetBytes(),
+                        "torn tail of " + torn.lengthBytes() + " bytes: never acknowledged, removed at the next start",
+                        "");
+            }
+        }
+        new WalScanner(disk, reading.path()).run(this::content);
+        reading.log().ifPresent(this::epochOfLog);
+    }
+
+    /** The bytes may be exactly what was written, and this program may still not understand them. */
+    private void content(WalEntry entry, Path file, long offset, long length) {
+        try {
+            if (entry.type() == WalEntryType.DATA) {
+                CommandCodec.decode(entry.payload());
+            } else if (entry.type() == WalEntryType.CONFIGURATION) {
+                GroupConfiguration.decode(entry.payload());
+            }
+        } catch (CommandFormatException | IllegalArgumentException e) {
+            add(
+                    IntegritySeverity.DAMAGE,
+                    "ENTRY_NOT_UNDERSTOOD",
+                    file,
+                    offset,
+                    "entry " + entry.index() + ": " + e.getMessage(),
+                    "if a newer version wrote it, run that version. Otherwise: " + restore);
+        }
+    }
+
+    private void epochOfLog(WalReport report) {
+        reading.identity()
+                .ifPresent(identity -> report.segments().stream()
+                        .filter(segment -> segment.epoch() > identity.epoch())
+                        .forEach(segment -> add(
+                                IntegritySeverity.DAMAGE,
+                                "LATER_EPOCH",
+                                segment.file(),
+                                null,
+                                "was written in epoch " + segment.epoch() + ", but raft/identity is from epoch "
+                                        + identity.epoch(),
+                                "raft/ is older than the log. Put back the raft/ that belongs to this log. Otherwise: "
+                                        + restore)));
+    }
+
+    private void snapshot(SnapshotCandidate found) {
+        boolean chosen = reading.isChosen(found);
+        IntegritySeverity severity = chosen ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING;
+        String remedy =
+                chosen ? restore : "the node starts without it; move it away when you are sure that you do not need it";
+        try {
+            List<String> problems = SnapshotVerification.FULL.problems(disk, found.directory());
+            problems.forEach(problem -> add(severity, SNAPSHOT, found.directory(), null, problem, remedy));
+            if (problems.isEmpty() && found.isUsable()) {
+                content(found.snapshot().get())
+                        .ifPresent(problem -> add(severity, SNAPSHOT, found.directory(), null, problem, remedy));
+            } else if (problems.isEmpty()) {
+                add(severity, SNAPSHOT, found.directory(), null, found.problem(), remedy);
+            }
+        } catch (IOException e) {
+            add(severity, SNAPSHOT, found.directory(), null, "cannot be read: " + e, remedy);
+        }
+    }
+
+    /** Whether the keys in a snapshot are what its manifest says. */
+    private static Optional<String> content(PublishedSnapshot snapshot) {
+        try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
+            Optional<String> contradiction = snapshot.manifest().contradiction(view.header());
+            if (contradiction.isPresent()) {
+                return contradiction;
+            }
+            StateTotals totals = StateTotals.of(view);
+            return totals.matches(view.header())
+                    ? Optional.empty()
+                    : Optional.of("it has " + totals.keyCount() + " keys with hash "
+                            + totals.hash().toHex() + ", but its header says "
+                            + view.header().keyCount() + " with "
+                            + view.header().hash().toHex());
+        } catch (KeySpaceException e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    /** Problems between files that are each intact: a log that does not continue the snapshot, or a missing log. */
+    private void together() {
+        boolean explained = findings.stream().anyMatch(finding -> finding.severity() == IntegritySeverity.DAMAGE);
+        if (reading.refusal().isPresent() && !explained) {
+            add(
+                    IntegritySeverity.DAMAGE,
+                    "START_REFUSED",
+                    reading.path(),
+                    null,
+                    reading.refusal().get().reason(),
+                    reading.refusal().get().remedy());
+        }
+    }
+
+    private void add(IntegritySeverity severity, String code, Path file, Long offset, String problem, String remedy) {
+        findings.add(new IntegrityFinding(severity, file.toString(), offset, new HealthProblem(code, problem, remedy)));
+    }
+}

@@ -1,0 +1,170 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.OfflineException;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.StateHeader;
+import io.raftkv.disk.Disk;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.rocks.RocksKeySpace;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.KeySpaceReader;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.StoredValue;
+import io.raftkv.wal.WalScanner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What happened to some keys, as far as one log tells. It is replayed from a snapshot, because only the state decides
+ * which writes take effect.
+ *
+ * <p>Several logs tell one history if each run keeps the state at its end and the next one goes on after it: what two
+ * logs have in common is told once, and where one does not lead on to the next, the two states are compared.
+ */
+record KeyHistoryReplay(
+        Disk disk,
+        DataDirectoryReport reading,
+        Path workDirectory,
+        HistoryKeyFilter selection,
+        KeyHistoryListener listener) {
+
+    /** @param from the state after this entry is the first that is told of */
+    private record Span(long from, long to) {}
+
+    /**
+     * @param earlierState kept by an earlier run
+     * @param keptState where the state at the end is to be kept
+     * @throws OfflineException if no state can be rebuilt from this directory
+     */
+    void tell(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> keptState) throws IOException {
+        RecoverableRange reach = RecoverableRange.of(reading);
+        Span span = span(reach, period);
+        try {
+            if (earlierState.isEmpty()) {
+                try (RebuiltState state = state(reach, span.from())) {
+                    StateHeader begin = state.header();
+                    listener.begins(begin, false, begin.applied().index() == 0);
+                    single(state.reader());
+                    tell(state, span.to(), keptState);
+                }
+                return;
+            }
+            try (KeySpaceView earlier = RocksKeySpace.openReadOnly(earlierState.get())) {
+                goOn(reach, span, earlier, keptState);
+            }
+        } catch (KeySpaceException e) {
+            throw RebuiltState.damaged(reading, e.getMessage());
+        }
+    }
+
+    private void goOn(RecoverableRange reach, Span span, KeySpaceReader earlier, Optional<Path> keptState)
+            throws IOException {
+        StateHeader known = earlier.header();
+        long index = known.applied().index();
+        boolean mayContinue = reach.placeOf(index)
+                .filter(place -> place.term() == known.applied().term())
+                .isPresent();
+        if (mayContinue && reach.baseOf(index).isPresent()) {
+            try (RebuiltState state = state(reach, index)) {
+                if (state.header().equals(known)) {
+                    listener.begins(known, true, true);
+                    tell(state, Math.max(span.to(), index), keptState);
+                    return;
+                }
+            }
+        }
+        try (RebuiltState state = state(reach, span.from())) {
+            listener.begins(state.header(), false, isUnchanged(earlier, state.reader()));
+            for (Bytes key : selection.single()) {
+                compare(earlier, state.reader(), KeyRange.only(key));
+            }
+            for (KeyRange range : selection.ranges()) {
+                compare(earlier, state.reader(), range);
+            }
+            tell(state, span.to(), keptState);
+        }
+    }
+
+    private void compare(KeySpaceReader before, KeySpaceReader after, KeyRange range) {
+        StateDiff.walk(before, after, KeyNamespace.DATA, range, listener::differs);
+    }
+
+    /** A revision is given once within an epoch: who has the same one in both states was not written in between. */
+    private boolean isUnchanged(KeySpaceReader before, KeySpaceReader after) {
+        if (before.header().epoch() != after.header().epoch()) {
+            return false;
+        }
+        boolean nothingWritten = before.header().revision() == after.header().revision();
+        return nothingWritten
+                || selection.ranges().isEmpty()
+                        && selection.single().stream()
+                                .allMatch(key -> before.get(KeyNamespace.DATA, key) != null
+                                        && Objects.equals(
+                                                before.get(KeyNamespace.DATA, key), after.get(KeyNamespace.DATA, key)));
+    }
+
+    /** What was there before is told only of keys that were named: below a prefix there may be millions. */
+    private void single(KeySpaceReader state) {
+        for (Bytes key : selection.single()) {
+            StoredValue present = state.get(KeyNamespace.DATA, key);
+            if (present != null) {
+                listener.differs(key, null, present);
+            }
+        }
+    }
+
+    private void tell(RebuiltState state, long upTo, Optional<Path> keptState) throws IOException {
+        state.replay(reading, upTo, change -> {
+            if (change.space() == KeyNamespace.DATA && selection.contains(change.key())) {
+                listener.changed(change);
+            }
+        });
+        keptState.ifPresent(state::copyTo);
+        listener.ends(state.header());
+    }
+
+    private RebuiltState state(RecoverableRange reach, long index) throws IOException {
+        return RebuiltState.of(disk, reading, reach.baseOf(index).orElseThrow(), index, workDirectory);
+    }
+
+    /** From the first state that leads on to the end of the log, or from a later one if that is early enough. */
+    private Span span(RecoverableRange reach, ReplayPeriod period) throws IOException {
+        long end = reach.highest()
+                .orElseThrow(() -> RebuiltState.damaged(reading, "no state can be rebuilt from " + reading.path()));
+        ReplayBase first = reach.reachOfBases().entrySet().stream()
+                .filter(base -> base.getValue() == end)
+                .map(Map.Entry::getKey)
+                .min(Comparator.comparingLong(ReplayBase::index))
+                .orElseThrow();
+        if (period.since().isEmpty() && period.until().isEmpty()) {
+            return new Span(first.index(), end);
+        }
+        long[] found = {first.index(), first.index()};
+        long[] stamp = {
+            first.snapshot()
+                    .map(PublishedSnapshot::manifest)
+                    .map(manifest -> manifest.stampMillis())
+                    .orElse(0L)
+        };
+        new WalScanner(disk, reading.path()).from(first.index()).upTo(end).run((entry, file, offset, length) -> {
+            if (entry.index() <= first.index()) {
+                return;
+            }
+            stamp[0] = Math.max(stamp[0], entry.stampMillis());
+            if (period.isBefore(stamp[0])) {
+                found[0] = entry.index();
+            }
+            if (!period.isOver(stamp[0])) {
+                found[1] = entry.index();
+            }
+        });
+        return new Span(found[0], Math.max(found[0], found[1]));
+    }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.disk.Disk;
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.node.bootstrap.DirectoryInUseException;
+import io.raftkv.node.bootstrap.DirectoryLock;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The data directory of a stopped node. No agent can start on it until this is closed. */
+record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseable {
+    private static final Path THIS_PROCESS = Path.of("/proc/self");
+
+    /** For reading: changes nothing, and other readers may come in. */
+    static LockedDataDirectory toRead(Disk disk, Path directory) throws IOException {
+        Path path = requireDataDirectory(disk, directory);
+        try {
+            return new LockedDataDirectory(path, DirectoryLock.share(path));
+        } catch (DirectoryInUseException e) {
+            throw inUse(e);
+        }
+    }
+
+    /**
+     * For changes. Only the owner may do this: root would leave files behind that the agent's own user cannot replace.
+     */
+    static LockedDataDirectory toChange(Disk disk, Path directory) throws IOException {
+        Path path = requireDataDirectory(disk, directory);
+        requireOwner(path);
+        try {
+            return new LockedDataDirectory(path, DirectoryLock.acquire(path));
+        } catch (DirectoryInUseException e) {
+            throw inUse(e);
+        } catch (StartRefusedException e) {
+            throw new OfflineException(AgentExitCode.FAILURE, e.reason(), e.remedy());
+        }
+    }
+
+    DataDirectoryReport reading(Disk disk) throws IOException {
+        return DataDirectoryReport.of(disk, path);
+    }
+
+    /** For commands that read every key, which find damage in the tables of a snapshot themselves. */
+    DataDirectoryReport readingWithoutDigests(Disk disk) throws IOException {
+        return DataDirectoryReport.withoutDigests(disk, path);
+    }
+
+    private static Path requireDataDirectory(Disk disk, Path directory) throws IOException {
+        Path path = directory.toAbsolutePath().normalize();
+        if (!Files.exists(path)) {
+            throw new OfflineException(
+                    AgentExitCode.NOT_FOUND,
+                    "directory " + path + " does not exist",
+                    "specify the data directory of this node: storage.data_dir, by default /var/lib/raftkv");
+        }
+        if (!Files.isDirectory(path)) {
+            throw new OfflineException(
+                    AgentExitCode.NOT_FOUND,
+                    path + " is not a directory",
+                    "specify the data directory, not a file in it");
+        }
+        boolean ours = disk.exists(path.resolve("raft"))
+                || disk.exists(path.resolve("snapshots"))
+                || disk.list(path).stream().anyMatch(file -> file.toString().endsWith(".wal"));
+        if (!ours) {
+            throw new OfflineException(
+                    AgentExitCode.NOT_FOUND,
+                    path + " is not the data directory of a node: it has neither raft/ nor snapshots/ nor *.wal",
+                    "specify the data directory of this node: storage.data_dir in its configuration");
+        }
+        return path;
+    }
+
+    private static void requireOwner(Path path) throws IOException {
+        // By number, because a user in a container may have no name.
+        Object owner = Files.getAttribute(path, "unix:uid");
+        Object user = Files.getAttribute(THIS_PROCESS, "unix:uid");
+        if (!owner.equals(user)) {
+            String name = Files.getOwner(path).getName();
+            throw new OfflineException(
+                    AgentExitCode.REFUSED,
+                    path + " belongs to user " + name + ", but you are " + user
+                            + ". The agent could not replace files that you write",
+                    "run it as the owner: sudo -u " + name + " raftkv-agent offline …");
+        }
+    }
+
+    private static OfflineException inUse(DirectoryInUseException e) {
+        return new OfflineException(
+                AgentExitCode.IN_USE,
+                e.reason(),
+                "stop that agent first: systemctl stop raftkv. To inspect a running node, use raftkvctl status");
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,114 @@
+package io.raftkv.offline;
+
+import io.raftkv.node.bootstrap.DataDirectoryReport;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.wal.SegmentInfo;
+import io.raftkv.wal.WalReport;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The indexes at which the state of a stopped node can be rebuilt: at each of its snapshots, and from there to the end
+ * of its log.
+ */
+final class RecoverableRange {
+    private final DataDirectoryReport reading;
+    private final List<ReplayBase> bases;
+
+    private RecoverableRange(DataDirectoryReport reading, List<ReplayBase> bases) {
+        this.reading = reading;
+        this.bases = bases;
+    }
+
+    static RecoverableRange of(DataDirectoryReport reading) {
+        List<ReplayBase> bases = new ArrayList<>();
+        for (PublishedSnapshot snapshot : reading.usable()) {
+            bases.add(new ReplayBase(snapshot.manifest().index(), Optional.of(snapshot)));
+        }
+        boolean fromTheBeginning = reading.log()
+                .filter(log -> !log.segments().isEmpty() && log.firstIndex() == 1)
+                .isPresent();
+        if (fromTheBeginning) {
+            bases.add(new ReplayBase(0, Optional.empty()));
+        }
+        return new RecoverableRange(reading, bases);
+    }
+
+    /** The highest index at which the state can be rebuilt; empty if it cannot be rebuilt at all. */
+    Optional<Long> highest() {
+        return bases.stream().map(this::reachedFrom).max(Long::compare);
+    }
+
+    Optional<Long> lowest() {
+        return bases.stream().map(ReplayBase::index).min(Long::compare);
+    }
+
+    /** The nearest base from which the state at {@code index} can be rebuilt. */
+    Optional<ReplayBase> baseOf(long index) {
+        return bases.stream()
+                .filter(base -> base.index() <= index && index <= reachedFrom(base))
+                .max((a, b) -> Long.compare(a.index(), b.index()));
+    }
+
+    /** Each state to begin with, and how far the log leads from there. */
+    Map<ReplayBase, Long> reachOfBases() {
+        Map<ReplayBase, Long> reached = new LinkedHashMap<>();
+        bases.forEach(base -> reached.put(base, reachedFrom(base)));
+        return reached;
+    }
+
+    /** Up to this index, everything is certainly committed. Beyond it, the disk of one member cannot tell. */
+    long knownCommitted() {
+        long ofSnapshots = bases.stream().mapToLong(ReplayBase::index).max().orElse(0);
+        return reading.isLoneVoter() ? highest().orElse(0L) : ofSnapshots;
+    }
+
+    /** The entry at {@code index}; empty where neither log nor snapshot says what it was. */
+    Optional<EpochLogPosition> placeOf(long index) {
+        if (index == 0) {
+            return Optional.of(new EpochLogPosition(0, 0, 0));
+        }
+        return placeInLog(index)
+                .or(() -> bases.stream()
+                        .filter(base -> base.index() == index)
+                        .flatMap(base -> base.snapshot().stream())
+                        .map(PublishedSnapshot::manifest)
+                        .map(manifest -> new EpochLogPosition(manifest.epoch(), manifest.term(), manifest.index()))
+                        .findFirst());
+    }
+
+    private Optional<EpochLogPosition> placeInLog(long index) {
+        return reading.log()
+                .filter(log -> log.firstIndex() <= index && index <= log.lastIndex())
+                .flatMap(log -> log.segments().stream()
+                        .filter(segment -> segment.firstIndex() <= index && index <= segment.lastIndex())
+                        .map(SegmentInfo::epoch)
+                        .findFirst())
+                .map(epoch -> new EpochLogPosition(
+                        epoch, reading.termFrom().floorEntry(index).getValue(), index));
+    }
+
+    /** Ranges for people: {@code 100, 200 to 257}. */
+    String text() {
+        List<String> ranges = new ArrayList<>();
+        long covered = -1;
+        for (ReplayBase base : bases.stream()
+                .sorted((a, b) -> Long.compare(a.index(), b.index()))
+                .toList()) {
+            long end = reachedFrom(base);
+            if (end > covered) {
+                ranges.add(end == base.index() ? "" + end : base.index() + " to " + end);
+                covered = end;
+            }
+        }
+        return ranges.isEmpty() ? "none" : String.join(", ", ranges);
+    }
+
+    private long reachedFrom(ReplayBase base) {
+        Optional<WalReport> log = reading.log().filter(report -> report.firstIndex() <= base.index() + 1);
+        return Math.max(base.index(), log.map(WalReport::lastIndex).orElse(0L));
+    }
+}

@@ -1,0 +1,118 @@
+package io.raftkv.offline;
+
+import io.raftkv.api.AgentExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.disk.Disk;
+import io.raftkv.node.bootstrap.DirectoryInUseException;
+import io.raftkv.node.bootstrap.DirectoryLock;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * A data directory that is being created. It gets its name only when it is complete and forced to disk. A new run
+ * replaces what a killed process left, but not what a living process is still creating.
+ */
+final class StagedDirectory {
+    private static final String PART_SUFFIX = ".part";
+
+    private final Disk disk;
+    private final Path path;
+
+    private StagedDirectory(Disk disk, Path path) {
+        this.disk = disk;
+        this.path = path;
+    }
+
+    /** Writes the content. */
+    interface ContentWriter {
+        void writeTo(Path directory) throws IOException;
+    }
+
+    /** @throws OfflineException if something is there already, or it has no parent to be in */
+    static StagedDirectory of(Disk disk, Path target) throws IOException {
+        Path path = target.toAbsolutePath().normalize();
+        if (path.getParent() == null || !disk.isDirectory(path.getParent())) {
+            throw new OfflineException(
+                    AgentExitCode.NOT_FOUND, "directory " + path.getParent() + " does not exist", "create it first");
+        }
+        boolean free =
+                !disk.exists(path) || disk.isDirectory(path) && disk.list(path).isEmpty();
+        if (!free) {
+            throw new OfflineException(
+                    AgentExitCode.REFUSED,
+                    path + " already exists and is not empty",
+                    "move it away, or choose a directory that does not exist yet");
+        }
+        if (disk.exists(path) && device(path) != device(path.getParent())) {
+            throw new OfflineException(
+                    AgentExitCode.REFUSED,
+                    path + " is a mount point, so a new directory cannot be renamed to it",
+                    "choose a directory inside it");
+        }
+        return new StagedDirectory(disk, path);
+    }
+
+    private static long device(Path path) throws IOException {
+        return (Long) Files.getAttribute(path, "unix:dev");
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /**
+     * Durable under its name when this returns, and open to nobody but this user.
+     *
+     * @throws OfflineException if another process is already creating it
+     */
+    void fill(ContentWriter content) throws IOException {
+        Path part = path.resolveSibling(path.getFileName() + PART_SUFFIX);
+        // Next to the lock, not around it, because the lock file does not belong to the new directory.
+        Path made = part.resolve(path.getFileName());
+        try (DirectoryLock ignored = lock(part)) {
+            requireOwn(part, made);
+            try {
+                disk.deleteTree(made);
+                disk.createDirectories(made);
+                Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwx------"));
+                content.writeTo(made);
+                disk.rename(made, path);
+                disk.syncDirectory(path.getParent());
+            } finally {
+                disk.deleteTree(part);
+            }
+        }
+    }
+
+    /**
+     * Only files that an earlier run left there may be deleted, and not, for example, the archive that is being
+     * unpacked.
+     */
+    private void requireOwn(Path part, Path made) throws IOException {
+        for (Path found : disk.list(part)) {
+            if (!found.equals(made) && !found.getFileName().toString().equals(DirectoryLock.FILE_NAME)) {
+                throw new OfflineException(
+                        AgentExitCode.REFUSED,
+                        part + " is needed as a temporary directory for " + path + ", but it contains "
+                                + found.getFileName(),
+                        "choose another directory, or move " + part + " away");
+            }
+        }
+    }
+
+    private DirectoryLock lock(Path part) throws OfflineException {
+        try {
+            return DirectoryLock.acquire(part);
+        } catch (DirectoryInUseException e) {
+            throw new OfflineException(
+                    AgentExitCode.IN_USE,
+                    "another process is already creating " + path + ": " + e.reason(),
+                    "wait, or choose another directory");
+        } catch (StartRefusedException e) {
+            throw new OfflineException(AgentExitCode.FAILURE, e.reason(), e.remedy());
+        }
+    }
+}

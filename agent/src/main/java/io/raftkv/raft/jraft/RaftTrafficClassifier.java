@@ -1,0 +1,40 @@
+package io.raftkv.raft.jraft;
+
+import java.nio.charset.StandardCharsets;
+
+/** Distinguishes requests of another member's engine from anything else that may arrive at a Raft port. */
+public final class RaftTrafficClassifier {
+    /** How many bytes of a connection are needed for that. */
+    public static final int TELLING_BYTES = 256;
+
+    private static final int BOLT_V1 = 1;
+    private static final int BOLT_V2 = 2;
+    private static final int TLS_HANDSHAKE = 0x16;
+    private static final int TLS_MAJOR_VERSION = 3;
+    // Every request of the engine carries the name of its message class right after the frame's fixed header.
+    private static final String MESSAGES = "com.alipay.sofa.jraft.rpc.";
+
+    private RaftTrafficClassifier() {}
+
+    /**
+     * @param beginning the first bytes of a connection
+     * @param tls whether to look for a call by TLS, of which only the start of a handshake is visible
+     */
+    public static boolean isRequest(byte[] beginning, boolean tls) {
+        if (beginning.length < 2) {
+            return false;
+        }
+        if (tls) {
+            return beginsTls(beginning[0]) && beginning[1] == TLS_MAJOR_VERSION;
+        }
+        return beginsPlain(beginning[0]) && new String(beginning, StandardCharsets.ISO_8859_1).contains(MESSAGES);
+    }
+
+    static boolean beginsTls(byte first) {
+        return first == TLS_HANDSHAKE;
+    }
+
+    static boolean beginsPlain(byte first) {
+        return first == BOLT_V1 || first == BOLT_V2;
+    }
+}

@@ -1,0 +1,111 @@
+package io.raftkv.restart;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.cluster.LeaseRequest;
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
+import org.eclipse.jetty.http.HttpHeader;
+
+/**
+ * The few questions that a restart has for the agents of its cluster. They still run the version before, so it asks only what
+ * version 1.0.0 answers. An {@link IOException} says in words who did not answer, or what it refused.
+ */
+public final class RestartClient {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final String LEASE = "/admin/lease";
+
+    private final HttpClient client;
+    private final Supplier<Optional<String>> token;
+
+    /** @param token of an administrator, if the cluster asks for one */
+    public RestartClient(HttpClient client, Supplier<Optional<String>> token) {
+        this.client = client;
+        this.token = token;
+        client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME); // it hides the words of a 401
+    }
+
+    /** Whatever the status: an agent that is not well says why. */
+    HealthResponse health(String agent) throws IOException, InterruptedException {
+        return Json.mapper().readValue(send(request("GET", agent + "/health")).getContent(), HealthResponse.class);
+    }
+
+    boolean isReady(String agent) throws InterruptedException {
+        try {
+            return send(request("GET", agent + "/ready")).getStatus() == 200;
+        } catch (IOException silent) {
+            return false;
+        }
+    }
+
+    LeaderResponse leader(String agent) throws IOException, InterruptedException {
+        return answer(request("GET", agent + "/cluster/leader"), LeaderResponse.class);
+    }
+
+    NodesResponse nodes(String agent) throws IOException, InterruptedException {
+        return answer(request("GET", agent + "/cluster/nodes"), NodesResponse.class);
+    }
+
+    /** @return its number */
+    long takeLease(String agent, LeaseRequest lease) throws IOException, InterruptedException {
+        Request request = asAdministrator("POST", agent + LEASE)
+                .body(new BytesRequestContent("application/json", Json.mapper().writeValueAsBytes(lease)));
+        return answer(request, LeaseResponse.class).lease();
+    }
+
+    void renewLease(String agent, long lease) throws IOException, InterruptedException {
+        answer(aboutLease("PUT", agent, lease), LeaseResponse.class);
+    }
+
+    void releaseLease(String agent, long lease) throws IOException, InterruptedException {
+        answer(aboutLease("DELETE", agent, lease), LeaseResponse.class);
+    }
+
+    private Request aboutLease(String method, String agent, long lease) {
+        return asAdministrator(method, agent + LEASE).headers(headers -> headers.put("X-Raftkv-Lease", lease));
+    }
+
+    private Request asAdministrator(String method, String url) {
+        return request(method, url)
+                .headers(headers ->
+                        token.get().ifPresent(secret -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + secret)));
+    }
+
+    private Request request(String method, String url) {
+        return client.newRequest(url).method(method).timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static <T> T answer(Request request, Class<T> type) throws IOException, InterruptedException {
+        ContentResponse response = send(request);
+        JsonNode body = Json.mapper().readTree(response.getContent());
+        if (response.getStatus() != 200) {
+            throw new IOException(body.path("error").asText(request.getURI() + " returned " + response.getStatus()));
+        }
+        return Json.mapper().treeToValue(body, type);
+    }
+
+    private static ContentResponse send(Request request) throws IOException, InterruptedException {
+        try {
+            return request.send();
+        } catch (ExecutionException e) {
+            throw new IOException(request.getURI() + " does not respond: " + ErrorMessages.of(e.getCause()), e);
+        } catch (TimeoutException e) {
+            throw new IOException(request.getURI() + " does not respond within " + TIMEOUT.toSeconds() + " s", e);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.raftkv.rocks;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.statemachine.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.rocksdb.LiveFileMetaData;
+
+/**
+ * Divides all keys into ranges of about the same number of bytes, so that several threads can read them side by side.
+ */
+final class KeyRangeSplitter {
+    private KeyRangeSplitter() {}
+
+    /**
+     * Uses the places where the files of the largest family start, which needs no reading. Files overlap, so the parts
+     * are only roughly equal.
+     *
+     * @return at most {@code count} ranges that follow each other and cover everything
+     */
+    static List<KeyRange> of(List<LiveFileMetaData> files, int count) {
+        List<LiveFileMetaData> inOrder = files.stream()
+                .filter(file -> Arrays.equals(file.columnFamilyName(), ColumnFamily.DATA.familyName()))
+                .sorted(Comparator.comparing(file -> Bytes.wrap(file.smallestKey())))
+                .toList();
+        long totalBytes = inOrder.stream().mapToLong(LiveFileMetaData::size).sum();
+        List<KeyRange> parts = new ArrayList<>();
+        Bytes start = Bytes.EMPTY;
+        long passedBytes = 0;
+        for (LiveFileMetaData file : inOrder) {
+            Bytes begin = Bytes.wrap(file.smallestKey());
+            boolean full = passedBytes * count >= totalBytes * (parts.size() + 1);
+            if (full && begin.compareTo(start) > 0) {
+                parts.add(new KeyRange(start, begin));
+                start = begin;
+            }
+            passedBytes += file.size();
+        }
+        parts.add(new KeyRange(start, null));
+        return parts;
+    }
+}

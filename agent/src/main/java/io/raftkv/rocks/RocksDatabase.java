@@ -1,0 +1,156 @@
+package io.raftkv.rocks;
+
+import io.raftkv.statemachine.KeySpaceException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.TablePropertiesCollectorFactory;
+
+/** An open RocksDB with the native objects that must live as long as it does. */
+final class RocksDatabase implements AutoCloseable {
+    private static final long SMALLEST_MEMTABLE_BYTES = 1 << 20;
+    private static final long LARGEST_MEMTABLE_BYTES = 64 << 20;
+    private static final int BLOCK_BYTES = 8 << 10;
+    private static final double BLOOM_BITS_PER_KEY = 10;
+    private static final int DEFAULT_SHARDS = -1;
+    /** This share of the cache is for indexes and filters first: each read needs them, and data would push them out. */
+    private static final double INDEXES_AND_FILTERS_SHARE = 0.5;
+
+    /** A compaction needs free space for its output, so it should fit into the default {@code storage.reserve}. */
+    private static final long COMPACTION_BYTES_MAX = 256L << 20;
+
+    /** A table is compacted if half of this many consecutive entries are tombstones, which slow down every scan. */
+    private static final int TOMBSTONE_WINDOW = 8192;
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private final List<AutoCloseable> natives = new ArrayList<>();
+    private final Map<ColumnFamily, ColumnFamilyHandle> handles = new EnumMap<>(ColumnFamily.class);
+    private final RocksDB rocks;
+    private final boolean scansCached;
+
+    private RocksDatabase(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
+        BloomFilter bloom = keep(new BloomFilter(BLOOM_BITS_PER_KEY));
+        Cache cache = keep(new LRUCache(options.blockCacheBytes(), DEFAULT_SHARDS, false, INDEXES_AND_FILTERS_SHARE));
+        ColumnFamilyOptions familyOptions = keep(familyOptions(options, cache, bloom));
+        DBOptions databaseOptions = keep(databaseOptions(options));
+        List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+        for (ColumnFamily family : ColumnFamily.values()) {
+            descriptors.add(new ColumnFamilyDescriptor(family.familyName(), familyOptions));
+        }
+        List<ColumnFamilyHandle> opened = new ArrayList<>();
+        String path = directory.toString();
+        this.scansCached = options.scansCached();
+        this.rocks = readOnly
+                ? RocksDB.openReadOnly(databaseOptions, path, descriptors, opened)
+                : RocksDB.open(databaseOptions, path, descriptors, opened);
+        for (ColumnFamily family : ColumnFamily.values()) {
+            handles.put(family, opened.get(family.ordinal()));
+        }
+    }
+
+    static RocksDatabase open(Path directory, RocksOptions options, boolean readOnly) {
+        try {
+            return new RocksDatabase(directory, options, readOnly);
+        } catch (RocksDBException e) {
+            throw new KeySpaceException("cannot open the key space in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    RocksDB rocks() {
+        return rocks;
+    }
+
+    boolean scansCached() {
+        return scansCached;
+    }
+
+    ColumnFamilyHandle handle(ColumnFamily family) {
+        return handles.get(family);
+    }
+
+    @Override
+    public void close() {
+        handles.values().forEach(ColumnFamilyHandle::close);
+        rocks.close();
+        for (int i = natives.size() - 1; i >= 0; i--) {
+            closeQuietly(natives.get(i));
+        }
+    }
+
+    private static ColumnFamilyOptions familyOptions(RocksOptions options, Cache cache, BloomFilter bloom) {
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setBlockSize(BLOCK_BYTES)
+                .setFilterPolicy(bloom)
+                // In the cache, so that the memory limit includes them, however many keys there are.
+                .setCacheIndexAndFilterBlocks(true)
+                .setPinL0FilterAndIndexBlocksInCache(true);
+        long memtableBytes =
+                Math.max(SMALLEST_MEMTABLE_BYTES, Math.min(LARGEST_MEMTABLE_BYTES, options.memtableBytes() / 2));
+        return compactingOnDeletion()
+                .setMaxCompactionBytes(COMPACTION_BYTES_MAX)
+                .setTableFormatConfig(table)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setWriteBufferSize(memtableBytes)
+                .setLevelCompactionDynamicLevelBytes(true);
+    }
+
+    /** The Java binding offers this column family option only on the combined options. */
+    private static ColumnFamilyOptions compactingOnDeletion() {
+        try (Options combined = new Options();
+                var collector = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        TOMBSTONE_WINDOW, TOMBSTONE_WINDOW / 2, 0)) {
+            combined.setTablePropertiesCollectorFactory(List.of(collector));
+            return new ColumnFamilyOptions(combined);
+        }
+    }
+
+    private static DBOptions databaseOptions(RocksOptions options) {
+        return new DBOptions()
+                .setCreateIfMissing(true)
+                .setCreateMissingColumnFamilies(true)
+                // RocksDB's own log is off. If families were flushed one by one, a checkpoint could contain a header
+                // that is newer than its keys, which this design must rule out.
+                .setAtomicFlush(true)
+                .setAvoidFlushDuringShutdown(true)
+                .setDbWriteBufferSize(options.memtableBytes())
+                .setMaxBackgroundJobs(options.backgroundJobs())
+                // Else each opening starts up to fifteen threads. That costs more than reading the footers, which the
+                // copy or the digest of the snapshot has just brought into the page cache.
+                .setMaxFileOpeningThreads(1)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setKeepLogFileNum(1)
+                .setStatsDumpPeriodSec(0);
+    }
+
+    private <T extends AutoCloseable> T keep(T nativeObject) {
+        natives.add(nativeObject);
+        return nativeObject;
+    }
+
+    private static void closeQuietly(AutoCloseable nativeObject) {
+        try {
+            nativeObject.close();
+        } catch (Exception e) {
+            throw new KeySpaceException("cannot release a native object", e);
+        }
+    }
+}

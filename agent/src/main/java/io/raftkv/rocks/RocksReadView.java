@@ -1,0 +1,121 @@
+package io.raftkv.rocks;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.StateHeader;
+import io.raftkv.statemachine.KeyRange;
+import io.raftkv.statemachine.KeySpaceException;
+import io.raftkv.statemachine.KeySpaceView;
+import io.raftkv.statemachine.ScanVisitor;
+import io.raftkv.statemachine.StoredValue;
+import java.util.List;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+
+/** Reads of one database, at one moment or at its newest state. */
+final class RocksReadView implements KeySpaceView {
+    private final RocksDatabase database;
+    private final Snapshot snapshot;
+    private final Runnable afterClose;
+    private final ReadOptions pointOptions;
+    private final StateHeader header;
+
+    /** @param snapshot {@code null} for the newest state */
+    RocksReadView(RocksDatabase database, Snapshot snapshot, Runnable afterClose) {
+        this.database = database;
+        this.snapshot = snapshot;
+        this.afterClose = afterClose;
+        this.pointOptions = options();
+        this.header = StateEncoding.decodeHeader(get(ColumnFamily.META, StateEncoding.headerKey()));
+    }
+
+    @Override
+    public StoredValue get(KeyNamespace space, Bytes key) {
+        byte[] bytes = get(ColumnFamily.of(space), key.unsafeArray());
+        return bytes == null ? null : StoredValue.decode(bytes);
+    }
+
+    /** As it was when this was made. */
+    @Override
+    public StateHeader header() {
+        return header;
+    }
+
+    @Override
+    public Bytes local(String name) {
+        byte[] bytes = get(ColumnFamily.META, StateEncoding.localKey(name));
+        return bytes == null ? null : Bytes.wrap(bytes);
+    }
+
+    @Override
+    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+        // Limits inside RocksDB. Otherwise it would have to skip all deleted keys beyond the range before it can say
+        // "no more".
+        try (ReadOptions options = options();
+                Slice upper = range.end() == null ? null : new Slice(range.end().unsafeArray());
+                Slice lower = new Slice(range.start().unsafeArray())) {
+            options.setIterateLowerBound(lower);
+            options.setFillCache(database.scansCached());
+            if (upper != null) {
+                options.setIterateUpperBound(upper);
+            }
+            try (RocksIterator iterator =
+                    database.rocks().newIterator(database.handle(ColumnFamily.of(space)), options)) {
+                visit(iterator, reverse, visitor);
+            }
+        } catch (RocksDBException e) {
+            throw new KeySpaceException("scan failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Of what lies in files at this moment, whatever the instant that is read. */
+    @Override
+    public List<KeyRange> parts(int count) {
+        return KeyRangeSplitter.of(database.rocks().getLiveFilesMetaData(), count);
+    }
+
+    private static void visit(RocksIterator iterator, boolean reverse, ScanVisitor visitor) throws RocksDBException {
+        if (reverse) {
+            iterator.seekToLast();
+        } else {
+            iterator.seekToFirst();
+        }
+        while (iterator.isValid()) {
+            if (!visitor.visit(Bytes.wrap(iterator.key()), StoredValue.decode(iterator.value()))) {
+                return;
+            }
+            if (reverse) {
+                iterator.prev();
+            } else {
+                iterator.next();
+            }
+        }
+        // An iterator that reaches a damaged block only says "not valid", which also means the end.
+        iterator.status();
+    }
+
+    private byte[] get(ColumnFamily family, byte[] key) {
+        try {
+            return database.rocks().get(database.handle(family), pointOptions, key);
+        } catch (RocksDBException e) {
+            throw new KeySpaceException("read failed: " + e.getMessage(), e);
+        }
+    }
+
+    private ReadOptions options() {
+        ReadOptions options = new ReadOptions();
+        return snapshot == null ? options : options.setSnapshot(snapshot);
+    }
+
+    @Override
+    public void close() {
+        pointOptions.close();
+        if (snapshot != null) {
+            database.rocks().releaseSnapshot(snapshot);
+        }
+        afterClose.run();
+    }
+}

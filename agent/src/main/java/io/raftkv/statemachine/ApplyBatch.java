@@ -1,0 +1,324 @@
+package io.raftkv.statemachine;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
+import io.raftkv.command.MutationResult;
+import io.raftkv.command.StateHash;
+import io.raftkv.command.StateHeader;
+import io.raftkv.util.InvariantViolation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** From one state to the next: collects the effect of a run of entries on top of a key space that stays as it is. */
+final class ApplyBatch implements Command.Visitor<CommandResult> {
+    /** Far more than one epoch raises the counter by. */
+    private static final long REVISIONS_LEFT_MIN = 1L << 33;
+
+    private final KeySpaceReader before;
+    private final ValueMetadataCache recent;
+    private final StateHasher hasher;
+    private final Consumer<KeyChange> listener;
+    private final ChangeSet changes = new ChangeSet();
+
+    private AppliedChanges trail;
+    private LogPosition position;
+    private long revision;
+    private long stampMillis;
+    private long epoch;
+    private long keyCount;
+    private long dataBytes;
+    private StateHash hash;
+    /** The counter before the command that is being applied. */
+    private long commandBegun;
+    /** The service clock; known from the first entry on that has a timed command. */
+    private long clockMillis;
+
+    /** @param recent what it knows is true of {@code before}, and will be of the state afterwards */
+    ApplyBatch(
+            KeySpaceReader before,
+            StateHeader header,
+            ValueMetadataCache recent,
+            StateHasher hasher,
+            Consumer<KeyChange> listener) {
+        this.before = before;
+        this.recent = recent;
+        this.hasher = hasher;
+        this.listener = listener;
+        this.trail = new AppliedChanges(header.revision(), new ArrayList<>());
+        this.position = header.applied();
+        this.revision = header.revision();
+        this.stampMillis = header.stampMillis();
+        this.epoch = header.epoch();
+        this.keyCount = header.keyCount();
+        this.dataBytes = header.dataBytes();
+        this.hash = header.hash();
+    }
+
+    List<CommandResult> apply(CommittedEntry entry) {
+        position = entry.position();
+        // A leader whose clock lies behind its predecessor's must not take time back.
+        stampMillis = Math.max(stampMillis, entry.group().stampMillis());
+        if (entry.group().clock() != null) {
+            raiseClock(entry.group().clock());
+        }
+        List<CommandResult> results = new ArrayList<>(entry.group().commands().size());
+        for (Command command : entry.group().commands()) {
+            commandBegun = revision;
+            results.add(command.accept(this));
+        }
+        return results;
+    }
+
+    LogPosition position() {
+        return position;
+    }
+
+    ChangeSet changes() {
+        return changes;
+    }
+
+    AppliedChanges trail() {
+        return trail;
+    }
+
+    StateHeader header() {
+        return new StateHeader(position, revision, stampMillis, epoch, keyCount, dataBytes, hash);
+    }
+
+    @Override
+    public CommandResult write(Command.Write write) {
+        // Before the conditions: who waits for a lock must learn that it will never get it.
+        for (Mutation mutation : write.mutations()) {
+            if (mutation instanceof Mutation.Put put
+                    && put.lifetime() instanceof ExpiryPolicy.Session session
+                    && !lives(session.id())) {
+                return new CommandResult.SessionGone(session.id());
+            }
+        }
+        List<Condition> conditions = write.conditions();
+        for (int i = 0; i < conditions.size(); i++) {
+            Condition condition = conditions.get(i);
+            ValueMetadata present = figures(write.space(), condition.key());
+            if (!holds(condition, present)) {
+                return new CommandResult.ConditionFailed(i, condition.key(), present == null ? 0 : present.revision());
+            }
+        }
+        List<MutationResult> results = new ArrayList<>(write.mutations().size());
+        for (Mutation mutation : write.mutations()) {
+            results.add(mutate(write.space(), mutation, null));
+        }
+        return new CommandResult.Written(revision, results);
+    }
+
+    @Override
+    public CommandResult openEpoch(Command.OpenEpoch openEpoch) {
+        if (openEpoch.epoch() > epoch) {
+            epoch = openEpoch.epoch();
+            revision = openEpoch.revisionAfter(raised(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
+            trail = new AppliedChanges(revision, new ArrayList<>());
+        }
+        return new CommandResult.EpochOpened(epoch, revision);
+    }
+
+    @Override
+    public CommandResult openSession(Command.OpenSession open) {
+        long id = raised(1);
+        putSession(id, new SessionRecord(open.ttlMillis(), open.name(), open.by(), Bytes.EMPTY));
+        return new CommandResult.SessionOpened(id);
+    }
+
+    @Override
+    public CommandResult endSession(Command.EndSession end) {
+        SessionRecord session = session(end.id());
+        if (session == null || (end.expiredInTerm() != 0 && end.expiredInTerm() != position.term())) {
+            return new CommandResult.SessionGone(end.id());
+        }
+        // From where the last step stopped: the store is slow to skip entries that were deleted.
+        KeyRange left = KeyExpiry.with(end.id()).entries().intersect(new KeyRange(session.endedAt(), null));
+        int deleted = 0;
+        for (Bytes entry : firstEntries(left, Command.EndSession.KEYS_MAX + 1)) {
+            if (deleted++ == Command.EndSession.KEYS_MAX) {
+                putSession(end.id(), new SessionRecord(session.ttlMillis(), session.name(), session.by(), entry));
+                return new CommandResult.SessionEnded(false);
+            }
+            mutate(KeyNamespace.DATA, new Mutation.Delete(ExpiryKind.SESSION.keyOf(entry)), ExpiryCause.SESSION);
+        }
+        mutate(KeyNamespace.SYSTEM, new Mutation.Delete(SessionRecord.key(end.id())), null);
+        return new CommandResult.SessionEnded(true);
+    }
+
+    @Override
+    public CommandResult expire(Command.Expire expire) {
+        if (expire.keys().isEmpty()) {
+            revision = raised(1); // snapshots are made by this counter, and a log of ticks needs them too
+        }
+        int deleted = 0;
+        for (Condition.RevisionIs due : expire.keys()) {
+            ValueMetadata present = figures(KeyNamespace.DATA, due.key());
+            if (holds(due, present) && present != null && isOver(present.end())) {
+                change(KeyNamespace.DATA, new Mutation.Delete(due.key()), present, ExpiryCause.EXPIRED);
+                deleted++;
+            }
+        }
+        return new CommandResult.Expired(deleted);
+    }
+
+    private boolean isOver(KeyExpiry end) {
+        return end != null && end.kind() == ExpiryKind.DEADLINE && end.number() <= clockMillis;
+    }
+
+    private void raiseClock(ClockReading reading) {
+        StoredValue stored = get(KeyNamespace.SYSTEM, ClockRecord.KEY);
+        clockMillis = Math.max(ClockRecord.millis(stored), reading.term() == position.term() ? reading.millis() : 0);
+        derive(ClockRecord.KEY, stored, ClockRecord.of(clockMillis));
+    }
+
+    private boolean lives(long id) {
+        SessionRecord session = session(id);
+        return session != null && !session.hasEnded();
+    }
+
+    private SessionRecord session(long id) {
+        StoredValue stored = get(KeyNamespace.SYSTEM, SessionRecord.key(id));
+        return stored == null ? null : SessionRecord.decode(stored);
+    }
+
+    private void putSession(long id, SessionRecord session) {
+        mutate(KeyNamespace.SYSTEM, new Mutation.Put(SessionRecord.key(id), session.encode()), null);
+    }
+
+    /** At least the first {@code count} that there are now: the store lacks what this run has changed so far. */
+    private SortedSet<Bytes> firstEntries(KeyRange index, int count) {
+        SortedSet<Bytes> entries = new TreeSet<>();
+        before.scan(KeyNamespace.SYSTEM, index, false, (entry, value) -> {
+            if (!changes.contains(KeyNamespace.SYSTEM, entry)) {
+                entries.add(entry);
+            }
+            return entries.size() < count;
+        });
+        changes.forEach(KeyNamespace.SYSTEM, index, (entry, value) -> {
+            if (value != null) {
+                entries.add(entry.key());
+            }
+        });
+        return entries;
+    }
+
+    private static boolean holds(Condition condition, ValueMetadata present) {
+        if (condition instanceof Condition.RevisionIs expected) {
+            return expected.revision() == (present == null ? 0 : present.revision());
+        }
+        return present != null;
+    }
+
+    /** @param cause {@code null} if a client asked for it */
+    private MutationResult mutate(KeyNamespace space, Mutation mutation, ExpiryCause cause) {
+        return change(space, mutation, figures(space, mutation.key()), cause);
+    }
+
+    private MutationResult change(KeyNamespace space, Mutation mutation, ValueMetadata present, ExpiryCause cause) {
+        Bytes key = mutation.key();
+        if (present == null && !(mutation instanceof Mutation.Put)) {
+            return new MutationResult(0, false);
+        }
+        boolean first = revision == commandBegun;
+        revision = raised(1);
+        StoredValue next = mutation instanceof Mutation.Put put
+                ? new StoredValue(revision, put.value(), end(put.lifetime()))
+                : null;
+        if (listener != KvStateMachine.UNHEARD) {
+            listener.accept(new KeyChange(position, stampMillis, revision, space, key, get(space, key), next, cause));
+        }
+        if (space == KeyNamespace.DATA) {
+            long previous = present == null ? 0 : present.revision();
+            trail.steps()
+                    .add(new AppliedKeyChange(
+                            revision, previous, first, key, next == null ? null : next.value(), cause));
+        }
+        if (present != null) {
+            hash = hash.minus(present.hash());
+            count(space, -1, -present.bytes());
+            if (present.end() != null) {
+                derive(present.end().entry(key), new StoredValue(present.revision(), Bytes.EMPTY), null);
+            }
+        }
+        if (next == null) {
+            changes.remove(space, key);
+            recent.remove(space, key);
+            return new MutationResult(0, true);
+        }
+        changes.put(space, key, next);
+        ValueMetadata written = remembered(space, key, next);
+        hash = hash.plus(written.hash());
+        count(space, 1, written.bytes());
+        if (next.end() != null) {
+            derive(next.end().entry(key), null, new StoredValue(revision, Bytes.EMPTY));
+        }
+        return new MutationResult(revision, present != null);
+    }
+
+    private KeyExpiry end(ExpiryPolicy lifetime) {
+        if (lifetime instanceof ExpiryPolicy.Ttl ttl) {
+            return KeyExpiry.at(clockMillis + ttl.millis());
+        }
+        return lifetime instanceof ExpiryPolicy.Session session ? KeyExpiry.with(session.id()) : null;
+    }
+
+    /** Changes a record that follows from other changes: it is part of the hash, but takes no revision of its own. */
+    private void derive(Bytes key, StoredValue present, StoredValue next) {
+        if (present != null) {
+            hash = hash.minus(hasher.of(KeyNamespace.SYSTEM, key, present));
+        }
+        if (next == null) {
+            changes.remove(KeyNamespace.SYSTEM, key);
+        } else {
+            changes.put(KeyNamespace.SYSTEM, key, next);
+            hash = hash.plus(hasher.of(KeyNamespace.SYSTEM, key, next));
+        }
+    }
+
+    private void count(KeyNamespace space, int keys, long bytes) {
+        if (space == KeyNamespace.DATA) {
+            keyCount += keys;
+            dataBytes += bytes;
+        }
+    }
+
+    /** Of the present value, {@code null} when there is none. */
+    private ValueMetadata figures(KeyNamespace space, Bytes key) {
+        ValueMetadata known = recent.of(space, key);
+        if (known != null) {
+            return known;
+        }
+        StoredValue present = get(space, key);
+        return present == null ? null : remembered(space, key, present);
+    }
+
+    private ValueMetadata remembered(KeyNamespace space, Bytes key, StoredValue value) {
+        long bytes = key.length() + value.value().length();
+        ValueMetadata figures = new ValueMetadata(value.revision(), bytes, hasher.of(space, key, value), value.end());
+        recent.put(space, key, figures);
+        return figures;
+    }
+
+    private StoredValue get(KeyNamespace space, Bytes key) {
+        return changes.contains(space, key) ? changes.get(space, key) : before.get(space, key);
+    }
+
+    private long raised(long by) {
+        if (revision > Long.MAX_VALUE - by) {
+            throw new InvariantViolation("the revision counter is exhausted: " + revision);
+        }
+        return revision + by;
+    }
+}

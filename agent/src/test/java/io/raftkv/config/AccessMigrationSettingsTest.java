@@ -1,0 +1,98 @@
+package io.raftkv.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.node.cluster.PeerConnectionPolicy;
+import io.raftkv.tls.TestAuthority;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code tls.plain}, {@code raft.tls.plain} and {@code auth.anonymous}, and what follows from them. */
+final class AccessMigrationSettingsTest {
+    @TempDir
+    private Path directory;
+
+    private final Map<String, String> flags = new HashMap<>(Map.of("raft.enabled", "true"));
+
+    @ParameterizedTest
+    @CsvSource({"tls.plain, used, tls", "raft.tls.plain, refused, raft.tls", "auth.anonymous, admin, auth"})
+    void shouldRefuseAKeyWhoseSectionIsOff(String key, String value, String section) {
+        flags.put(key, value);
+
+        assertThatThrownBy(this::load).hasMessageContaining(key + ": is set, but " + section + ".enabled is false");
+    }
+
+    @Test
+    void shouldWarnOfEachGapUntilItIsClosed() throws Exception {
+        switchOn();
+        assertThat(load().warnings()).isEmpty();
+
+        flags.putAll(Map.of("tls.plain", "accepted", "raft.tls.plain", "used", "auth.anonymous", "admin"));
+
+        assertThat(load().warnings())
+                .allMatch(warning -> warning.endsWith("secure the cluster with: raftkvctl access enable"))
+                .extracting(warning -> warning.substring(0, warning.indexOf(':')))
+                .containsExactlyInAnyOrder(
+                        "tls.plain is accepted", "raft.tls.plain is used", "auth.anonymous is admin");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"used, http", "accepted, https", "refused, https"})
+    void shouldAdvertiseTheSchemeByWhichItCalls(String plain, String scheme) throws Exception {
+        switchOn();
+        flags.putAll(Map.of("tls.plain", plain, "raft.join_addr", "node1:8080"));
+
+        assertThat(load().config().server().advertiseHttp()).isEqualTo(scheme + "://host4:8080");
+        assertThat(load().config().raft().joinAddr()).containsExactly(scheme + "://node1:8080");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "used,     admin, false, http,  false",
+        "used,     none,  false, http,  true",
+        "accepted, admin, true,  https, true",
+        "refused,  admin, false, http,  true",
+        "refused,  none,  false, https, true",
+        "refused,  none,  true,  http,  true"
+    })
+    void shouldCallAMemberWhoseRecordSaysHttp(
+            String plain, String anonymous, boolean current, String scheme, boolean withSecrets) throws Exception {
+        switchOn();
+        flags.putAll(Map.of("tls.plain", plain, "auth.anonymous", anonymous));
+        PeerConnectionPolicy calls = new PeerConnectionPolicy(load().config(), () -> current);
+
+        String url = calls.toRecorded("http://node1:8080");
+
+        assertThat(url).isEqualTo(scheme + "://node1:8080");
+        assertThat(calls.showsSecretsTo(url)).isEqualTo(withSecrets);
+        assertThat(calls.toRecorded("https://node1:8080")).isEqualTo("https://node1:8080");
+    }
+
+    private void switchOn() throws IOException {
+        TestAuthority authority = TestAuthority.named("settings");
+        String own = TestAuthority.put(
+                        directory.resolve("node.pem"), authority.member().pem())
+                .toString();
+        String ca =
+                TestAuthority.put(directory.resolve("ca.pem"), authority.pem()).toString();
+        for (String port : List.of("tls", "raft.tls")) {
+            flags.putAll(Map.of(
+                    port + ".enabled", "true", port + ".certificate", own, port + ".key", own, port + ".ca", ca));
+        }
+        flags.putAll(Map.of("auth.enabled", "true", "auth.jwt_secret", "0123456789abcdef0123456789abcdef"));
+    }
+
+    private LoadedConfig load() throws InvalidConfigException {
+        flags.put("storage.data_dir", directory.toString());
+        return ConfigLoader.load(new ConfigSources(flags, Map.of(), Optional.empty()), new TestHost());
+    }
+}

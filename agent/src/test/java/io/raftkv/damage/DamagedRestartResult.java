@@ -1,0 +1,67 @@
+package io.raftkv.damage;
+
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.node.bootstrap.NodeIncarnation;
+import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.StartRefusedException;
+import io.raftkv.node.bootstrap.StartingNode;
+import io.raftkv.node.bootstrap.StoredIdentity;
+import io.raftkv.offline.OfflineCommand;
+import io.raftkv.raft.TermAndVote;
+import io.raftkv.raft.TermReadResult;
+import io.raftkv.raft.jraft.JraftFiles;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.snapshot.SnapshotManifest;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a start on a damaged directory came to.
+ *
+ * @param refusal why it did not start; then the rest is empty
+ * @param manifest of the snapshot that it builds on; empty without one
+ */
+record DamagedRestartResult(
+        Optional<String> refusal,
+        long lastIndex,
+        Map<String, String> content,
+        Optional<StoredIdentity> identity,
+        Optional<TermAndVote> termAndVote,
+        Optional<SnapshotManifest> manifest) {
+
+    /** Any exception but a refusal is a failure of the product. */
+    static DamagedRestartResult of(Path data, String... settings) throws Exception {
+        try (PreparedNode prepared = new StartingNode(data, StoppedNode.NODE_ID, settings).start()) {
+            TermReadResult term = new JraftFiles(new LocalDisk(), data.resolve("raft")).readTermAndVote();
+            try (NodeIncarnation life = new NodeIncarnation(prepared, StoppedNode.TERM)) {
+                return new DamagedRestartResult(
+                        Optional.empty(),
+                        life.appliedIndex(),
+                        life.content(),
+                        Optional.of(prepared.identity()),
+                        term instanceof TermReadResult.Whole whole ? Optional.of(whole.value()) : Optional.empty(),
+                        prepared.snapshot().map(PublishedSnapshot::manifest));
+            }
+        } catch (StartRefusedException e) {
+            return new DamagedRestartResult(
+                    Optional.of(e.getMessage()), 0, Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
+        }
+    }
+
+    /** What {@code raftkv-agent offline check} says. */
+    record Checked(int exitCode, String text) {
+        static Checked of(Path data) {
+            StringWriter out = new StringWriter();
+            StringWriter err = new StringWriter();
+            int exitCode = OfflineCommand.forArguments(List.of("check"))
+                    .setOut(new PrintWriter(out))
+                    .setErr(new PrintWriter(err))
+                    .execute("check", data.toString());
+            return new Checked(exitCode, out.toString() + err);
+        }
+    }
+}

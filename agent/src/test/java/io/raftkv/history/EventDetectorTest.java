@@ -1,0 +1,92 @@
+package io.raftkv.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.node.DiskStats;
+import io.raftkv.node.member.PeerStats;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** What lasts is one event at its start and one at its end, with the times at which it began and ended. */
+final class EventDetectorTest {
+    private static final long RESERVE = 100;
+
+    private EventDetector conditions = new EventDetector(List.of());
+
+    @Test
+    void shouldTellOneShortageOfADiskThatHoversAtItsReserve() {
+        List<HistoryEvent> events =
+                minute(second -> room(second, second >= 10 && second < 40 && second % 5 == 0 ? 99 : 101));
+
+        assertThat(events)
+                .containsExactly(
+                        HistoryEvent.of(at(10), HistoryEvent.ROOM_LOW, "free_bytes", 99, "reserve_bytes", RESERVE),
+                        HistoryEvent.of(at(36), HistoryEvent.ROOM_BACK, "free_bytes", 101));
+    }
+
+    @Test
+    void shouldEndAShortageThatAnEarlierProcessHasBegun() {
+        conditions = new EventDetector(
+                List.of(HistoryEvent.of(at(-9), HistoryEvent.ROOM_LOW), HistoryEvent.of(at(-8), HistoryEvent.STOPPED)));
+
+        assertThat(minute(second -> room(second, 500)))
+                .extracting(HistoryEvent::code)
+                .containsExactly(HistoryEvent.ROOM_BACK);
+    }
+
+    @Test
+    void shouldTellWhenAMemberLastAnsweredAndWhenItDoesAgain() {
+        List<HistoryEvent> events =
+                minute(second -> member(second, second > 10 && second < 30 ? (second - 10) * 1000L : 0L));
+
+        assertThat(events)
+                .containsExactly(
+                        HistoryEvent.of(at(10), HistoryEvent.MEMBER_SILENT, "member", "node2"),
+                        HistoryEvent.of(at(30), HistoryEvent.MEMBER_BACK, "member", "node2"));
+    }
+
+    @Test
+    void shouldMissAMemberThatHasNeverAnsweredThisLeader() {
+        assertThat(minute(second -> member(second, null)))
+                .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
+    }
+
+    @Test
+    void shouldTellOfDeletedFilesOnceAlsoWhenTheNodeLeavesLater() {
+        List<HistoryEvent> events = minute(second -> conditions.look(
+                at(second),
+                List.of(new HealthProblem(second < 9 ? HealthProblem.FILES_MISSING : HealthProblem.FILES_DELETED, "")),
+                () -> null,
+                List.of()));
+
+        assertThat(events).extracting(HistoryEvent::code).containsExactly(HistoryEvent.FILES_GONE);
+    }
+
+    private List<HistoryEvent> room(int second, long free) {
+        List<HealthProblem> problems =
+                free < RESERVE ? List.of(new HealthProblem(HealthProblem.NO_SPACE, "")) : List.of();
+        return conditions.look(at(second), problems, () -> new DiskStats(free, 1000, RESERVE), List.of());
+    }
+
+    private List<HistoryEvent> member(int second, Long silentMillis) {
+        PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, 0, 0, 0, 0);
+        return conditions.look(at(second), List.of(), () -> null, List.of(member));
+    }
+
+    private static List<HistoryEvent> minute(IntFunction<List<HistoryEvent>> look) {
+        List<HistoryEvent> events = new ArrayList<>();
+        for (int second = 0; second < 60; second++) {
+            events.addAll(look.apply(second));
+        }
+        return events;
+    }
+
+    private static Instant at(int second) {
+        return Instant.parse("2026-01-02T03:04:00Z").plusSeconds(second);
+    }
+}

@@ -1,0 +1,201 @@
+package io.raftkv.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.metrics.HistogramCounts;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The file of a node's past, and how minutes and hours get into it. */
+final class HistoryFileTest {
+    /** Its minute has the first slot. */
+    private static final Instant START = Instant.ofEpochSecond(2550L * 8 * 86_400);
+
+    @TempDir
+    private Path directory;
+
+    private HistoryFile past;
+
+    @BeforeEach
+    void open() throws IOException {
+        past = HistoryFile.toWrite(directory);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        past.close();
+    }
+
+    /** If this fails, the format has changed, and what earlier versions remember is read wrongly. */
+    @Test
+    void shouldWriteAndReadTheBytesOfVersion1() throws IOException {
+        HistorySample sample = HistorySample.of(START, measure -> measure.ordinal() + 1);
+        HistoryEvent event = HistoryEvent.of(START, HistoryEvent.LEADER_WON, "term", 7);
+
+        past.put(HistoryResolution.MINUTE, sample);
+        past.add(event);
+
+        String file = HexFormat.of().formatHex(Files.readAllBytes(directory.resolve("history")));
+        assertThat(file).hasSize(2 * 4_765_696);
+        assertThat(file.substring(0, 256))
+                .isEqualTo("9d74c1b10101c03e0000010000000200000003000000040000000500000006000000070000000800000009"
+                        + "000a000b000c0000000d0000000e0000000f00000010000000110000001200000000130000000000140000"
+                        + "0000001500000000001600000000001700000000180000000019001a001b1c0000001d00000000000000");
+        assertThat(file.substring(2 * (29_040 * 128 + 256), 2 * (29_040 * 128 + 256 + 36)))
+                .isEqualTo("cbb399f401000000010000019a60c340004c45414445525f574f4e0a7465726d3d370000");
+        assertThat(all(HistoryResolution.MINUTE, START).samples()).containsExactly(sample);
+        assertThat(all(HistoryResolution.MINUTE, START).events()).containsExactly(event);
+    }
+
+    @Test
+    void shouldKeepEightDaysOfMinutesInAFileThatDoesNotGrow() throws IOException {
+        long size = Files.size(directory.resolve("history"));
+        for (int minute = 0; minute < 9 * 1440; minute++) {
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
+        }
+
+        List<HistorySample> kept =
+                all(HistoryResolution.MINUTE, minute(9 * 1440 - 1)).samples();
+
+        assertThat(kept).hasSize(8 * 1440).startsWith(puts(minute(1440), 1440));
+        assertThat(all(HistoryResolution.MINUTE, minute(17 * 1440 - 2)).samples())
+                .as("after a long time without the agent")
+                .hasSize(1);
+        assertThat(directory.resolve("history")).hasSize(size);
+    }
+
+    @Test
+    void shouldTellTheMinutesThatReachIntoTheTimeAskedFor() throws IOException {
+        for (int minute = 0; minute < 5; minute++) {
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
+            past.add(HistoryEvent.of(minute(minute), HistoryEvent.SNAPSHOT_FAILED));
+        }
+
+        HistoryResponse told = past.tell(HistoryResolution.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
+
+        assertThat(told.samples()).extracting(HistorySample::time).containsExactly(minute(1), minute(2));
+        assertThat(told.events()).extracting(HistoryEvent::time).containsExactly(minute(2));
+    }
+
+    @Test
+    void shouldLeaveOutADamagedRecordAndNothingElse() throws IOException {
+        for (int minute = 0; minute < 3; minute++) {
+            past.put(HistoryResolution.MINUTE, puts(minute(minute), 5));
+        }
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory.resolve("history").toFile(), "rw")) {
+            file.seek(128 + 20);
+            file.write(1);
+            file.setLength(1000);
+        }
+
+        HistoryResponse told = all(HistoryResolution.MINUTE, minute(3));
+
+        assertThat(told.samples()).containsExactly(puts(minute(0), 5), puts(minute(2), 5));
+        assertThat(told.damaged()).isOne();
+    }
+
+    @Test
+    void shouldKeepTheHighestFigureThatFitsAndNoNegativeOne() throws IOException {
+        past.put(
+                HistoryResolution.HOUR,
+                HistorySample.of(START, Map.of(HistoryMetric.PUTS, 1L << 40, HistoryMetric.LOAD_PERCENT, -50L)));
+
+        assertThat(all(HistoryResolution.HOUR, START).samples()).containsExactly(puts(START, (1L << 32) - 1));
+    }
+
+    @Test
+    void shouldForgetTheOldestEventsAlsoAcrossAStart() throws IOException {
+        for (int i = 0; i < 4100; i++) {
+            past.add(HistoryEvent.of(START.plusSeconds(i), HistoryEvent.LEADER_WON));
+        }
+        past.close();
+        past = HistoryFile.toWrite(directory);
+        past.add(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
+
+        assertThat(all(HistoryResolution.HOUR, START).events())
+                .hasSize(4096)
+                .startsWith(HistoryEvent.of(START.plusSeconds(5), HistoryEvent.LEADER_WON))
+                .endsWith(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
+    }
+
+    @Test
+    void shouldCutALongReasonBetweenCharactersAndKeepTheRest() throws IOException {
+        past.add(HistoryEvent.of(START, HistoryEvent.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
+
+        Map<String, String> details =
+                all(HistoryResolution.HOUR, START).events().get(0).details();
+
+        assertThat(details).containsOnlyKeys("reason", "exit_code").containsEntry("exit_code", "70");
+        assertThat(details.get("reason")).matches("a=b cü{100,}");
+    }
+
+    @Test
+    void shouldAddUpTheMinutesOfAnHourHoweverOftenTheyAreWrittenAndTheAgentStarts() throws IOException {
+        SampleRollup first = new SampleRollup(past, START, reading(0, 0, 0));
+        first.write(START.plusSeconds(10), reading(10, 3, 100));
+        first.write(minute(1), reading(60, 10, 101));
+        first.write(minute(1).plusSeconds(20), reading(80, 15, 102));
+        SampleRollup second = new SampleRollup(past, minute(1).plusSeconds(30), reading(0, 0, 0));
+        second.write(minute(2), reading(30, 7, 103));
+
+        assertThat(figures(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
+        assertThat(figures(HistoryResolution.HOUR)).containsExactly(List.of(110L, 22L, 103L));
+    }
+
+    @Test
+    void shouldGiveAnHourTheTimesOfItsSlowestMinute() {
+        HistorySample slow = HistorySample.of(START, Map.of(HistoryMetric.PUT_P99_MICROS, 120_000L));
+        HistorySample fast = HistorySample.of(minute(1), Map.of(HistoryMetric.PUT_P99_MICROS, 3_000L));
+
+        assertThat(slow.and(fast)).isEqualTo(slow);
+    }
+
+    private List<List<Long>> figures(HistoryResolution step) throws IOException {
+        return all(step, minute(2)).samples().stream()
+                .map(sample -> List.of(
+                        sample.get(HistoryMetric.SECONDS),
+                        sample.get(HistoryMetric.PUTS),
+                        sample.get(HistoryMetric.KEYS)))
+                .toList();
+    }
+
+    private static MetricsReading reading(long seconds, long puts, long keys) {
+        Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
+        Map<HistoryMetric, HistogramCounts> times = new EnumMap<>(HistoryMetric.class);
+        for (HistoryMetric measure : HistoryMetric.values()) {
+            figures.put(measure, measure == HistoryMetric.PUTS ? puts : measure == HistoryMetric.KEYS ? keys : 0);
+            times.put(measure, HistogramCounts.NONE);
+        }
+        return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, figures, times, List.of());
+    }
+
+    private HistoryResponse all(HistoryResolution step, Instant now) throws IOException {
+        return past.tell(step, Instant.MIN, Instant.MAX, now);
+    }
+
+    private static HistorySample puts(Instant time, long count) {
+        return HistorySample.of(time, Map.of(HistoryMetric.PUTS, count));
+    }
+
+    private static Instant minute(int number) {
+        return START.plusSeconds(60L * number);
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftkv.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
+import io.raftkv.auth.Tokens;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tokens for parts of the keys. */
+final class PrefixPermissionsTest {
+    private static final String LETTERS = "ab/";
+
+    private final TestServer server = new TestServer();
+    private RawClient client;
+    private String billing;
+
+    @BeforeEach
+    void start() throws IOException {
+        server.authenticator = Tokens.authenticator(server.tokens);
+        client = server.start().client();
+        billing = server.tokens.issue(new Grant(Role.WRITE, "billing/"), new Grant(Role.READ, "shared/"));
+        Stream.of("billing/a", "billing/b", "billing0", "shared/a", "wages/a").forEach(key -> server.kv.set(key, "1"));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        server.close();
+    }
+
+    private String refusal(RawClient.Answer answer) {
+        assertThat(answer.status()).as(answer.text()).isEqualTo(403);
+        return answer.json().path("error").asText();
+    }
+
+    @Test
+    void shouldNotTellWhetherAForeignKeyExists() throws IOException {
+        assertThat(refusal(client.get("/keys/wages/a", billing)))
+                .isEqualTo(refusal(client.get("/keys/wages/absent", billing)))
+                .isEqualTo("this token may read only below billing/ or shared/");
+        for (String condition : List.of("If-Match: *", "If-None-Match: *", "If-Match: \"1\", \"2\"")) {
+            assertThat(refusal(client.put("/keys/wages/a", "x", billing, condition)))
+                    .isEqualTo(refusal(client.put("/keys/wages/absent", "x", billing, condition)));
+        }
+    }
+
+    @Test
+    void shouldTakeAnyByteBehindAPrefixAndNoPathTricks() throws IOException {
+        for (String key : List.of("billing/", "billing/%00", "billing/%FF%FF", "billing%2Fc", "billing/../wages/a")) {
+            assertThat(client.put("/keys/" + key, "x", billing).status())
+                    .as(key)
+                    .isEqualTo(201);
+        }
+        for (String key : List.of("billing", "billing0", "Billing/a", "/billing/a", "shared/a")) {
+            refusal(client.put("/keys/" + key, "x", billing));
+        }
+        assertThat(client.get("/keys/wages/a", server.tokens.issue(Grant.of(Role.READ)))
+                        .text())
+                .isEqualTo("1");
+    }
+
+    @Test
+    void shouldRefuseAListThatReachesFurtherAndNeverFilterOne() throws IOException {
+        String cursor = client.get("/keys?limit=1", server.tokens.issue(Grant.of(Role.READ)))
+                .json()
+                .path("next_cursor")
+                .asText();
+
+        assertThat(refusal(client.get("/keys", billing))).endsWith("add prefix=billing/");
+        refusal(client.get("/keys?prefix=billing", billing));
+        refusal(client.get("/keys?start=billing/", billing));
+        refusal(client.get("/keys?cursor=" + cursor, billing));
+        assertThat(client.get("/keys?prefix=billing/&cursor=" + cursor, billing)
+                        .json()
+                        .path("keys"))
+                .extracting(JsonNode::asText)
+                .containsExactly("billing/b");
+    }
+
+    @Test
+    void shouldDoNothingOfABatchWithOneForeignKeyAndNameIt() throws IOException {
+        String own = "{\"op\":\"delete\",\"key\":\"billing/a\"}";
+        String readable = "{\"op\":\"delete\",\"key\":\"shared/a\"}";
+        String ifForeign = ",\"conditions\":[{\"key\":\"wages/a\",\"revision\":0}]";
+
+        assertThat(refusal(client.post("/batch", "{\"operations\":[" + own + "," + readable + "]}", billing)))
+                .startsWith("operations[1]: ");
+        assertThat(refusal(client.post("/batch", "{\"operations\":[" + own + "]" + ifForeign + "}", billing)))
+                .startsWith("conditions[0]: ");
+        assertThat(server.kv.writes).isZero();
+    }
+
+    @Test
+    void shouldAllowExactlyWhatSomeGrantAllows() throws IOException {
+        long seed = Long.getLong("raftkv.seed", 1);
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        for (int run = 0; run < 1700; run++) {
+            List<Grant> grants = IntStream.rangeClosed(0, random.nextInt(3))
+                    .mapToObj(i -> new Grant(random.nextBoolean() ? Role.READ : Role.WRITE, text(random, 2)))
+                    .toList();
+            String token = server.tokens.issue(grants.toArray(Grant[]::new));
+            String key = text(random, 3);
+            List<Grant> covering = grants.stream()
+                    .filter(grant -> key.startsWith(grant.prefix()))
+                    .toList();
+            boolean writes = covering.stream().anyMatch(grant -> grant.role() == Role.WRITE);
+
+            assertThat(List.of(
+                            client.get("/keys/" + key, token).status() != 403,
+                            client.get("/keys?prefix=" + key, token).status() != 403,
+                            client.put("/keys/" + key, "x", token).status() != 403))
+                    .as("read, list, write %s with %s", key, grants)
+                    .containsExactly(!covering.isEmpty(), !covering.isEmpty(), writes);
+        }
+    }
+
+    private static String text(Random random, int lengthMax) {
+        StringBuilder text = new StringBuilder();
+        random.ints(1 + random.nextInt(lengthMax), 0, LETTERS.length()).forEach(i -> text.append(LETTERS.charAt(i)));
+        return text.toString();
+    }
+}

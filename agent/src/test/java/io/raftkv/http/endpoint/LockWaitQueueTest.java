@@ -1,0 +1,191 @@
+package io.raftkv.http.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.Grant;
+import io.raftkv.auth.Tokens;
+import io.raftkv.command.Bytes;
+import io.raftkv.http.Await;
+import io.raftkv.http.RawClient;
+import io.raftkv.http.TestServer;
+import io.raftkv.node.cluster.NotLeaderException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** {@code PUT /keys/{key}?wait=} on the wire. */
+final class LockWaitQueueTest {
+    private static final String ABSENT = "If-None-Match: *";
+
+    private final TestServer server = new TestServer();
+    private final List<AutoCloseable> opened = new ArrayList<>(List.of(server));
+    private RawClient client;
+
+    private void start() throws IOException {
+        client = client(server.start());
+        server.kv.set("lock", "first");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (int i = opened.size() - 1; i >= 0; i--) {
+            opened.get(i).close();
+        }
+    }
+
+    @Test
+    void shouldKeepThePlaceOfASessionThatRepeatsItsWait() throws IOException {
+        start();
+        client.post("/sessions", "");
+        assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status())
+                .isEqualTo(412);
+        waiting("late");
+        RawClient repeated = waitingWith("session=1&wait=10m", "early");
+
+        client.request("DELETE", "/keys/lock", null);
+
+        assertThat(repeated.answer(false).status()).isEqualTo(201);
+        assertThat(holder()).contains("early");
+    }
+
+    @Test
+    void shouldServeWaitersInTheirOrderWithOneWriteEach() throws IOException {
+        start();
+        List<RawClient> line = List.of(waiting("a"), waiting("b"), waiting("c"));
+
+        long fence = 1;
+        for (RawClient next : line) {
+            client.request("DELETE", "/keys/lock", null);
+            fence += 2;
+            assertThat(next.answer(false).header("ETag")).isEqualTo("\"" + fence + "\"");
+        }
+
+        assertThat(holder()).contains("c");
+        assertThat(server.kv.asked).as("three deletes and three puts").hasValue(6);
+    }
+
+    @Test
+    void shouldAnswerAtOnceWhenTheKeyIsFreeAndWith412AfterTheTime() throws IOException {
+        start();
+
+        assertThat(client.put("/keys/free?wait=10m", "v", ABSENT).status()).isEqualTo(201);
+        RawClient first = waiting("a");
+        RawClient.Answer second = client.put("/keys/lock?wait=50ms", "b", ABSENT);
+
+        assertThat(second.status()).isEqualTo(412);
+        assertThat(second.header("ETag")).isEqualTo("\"1\"");
+        client.request("DELETE", "/keys/lock", null);
+        assertThat(first.answer(false).status()).isEqualTo(201);
+    }
+
+    @Test
+    void shouldGiveTheLockToTheNextWhenAWaiterHasLeft() throws IOException {
+        start();
+        RawClient leaving = waiting("gone");
+        RawClient staying = waiting("here");
+
+        leaving.close();
+        awaitWaiting(1);
+        client.request("DELETE", "/keys/lock", null);
+
+        assertThat(staying.answer(false).status()).isEqualTo(201);
+        assertThat(holder()).contains("here");
+    }
+
+    @Test
+    void shouldWaitOnAFollowerWhoseStateIsBehindForLongerThanARequestMayTake() throws IOException {
+        TestServer leader = new TestServer().start();
+        opened.add(leader);
+        leader.kv.set("lock", "first");
+        client = client(server.limits(1 << 20, 64, Duration.ofSeconds(1), 0).start());
+        server.kv.beforeWrites =
+                () -> CompletableFuture.failedFuture(new NotLeaderException(Optional.of(leader.url())));
+        RawClient waiter = waiting("a");
+        Await.that(() -> leader.kv.asked.get() == 1);
+        assertThat(client.get("/keys/other?wait=1100ms").status()).isEqualTo(404);
+
+        leader.kv.clear();
+        leader.kv.before = () -> new CompletableFuture<Boolean>().completeOnTimeout(true, 30, TimeUnit.MILLISECONDS);
+        server.kv.set("lock", "first");
+        server.kv.remove("lock");
+
+        RawClient.Answer answer = waiter.answer(false);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(201);
+        assertThat(leader.kv.asked).as("it did not ask again and again").hasValue(2);
+    }
+
+    @Test
+    void shouldEndWaitingWithTheTokenAndWithTheNode() throws IOException {
+        server.authenticator = Tokens.authenticator(server.tokens);
+        start();
+        String kept = server.tokens.issue(new Grant(Role.WRITE, "lock"));
+        assertThat(client.put("/keys/other?wait=10m", "v", ABSENT, kept).code()).isEqualTo("FORBIDDEN");
+        RawClient revoked = waiting("a", server.tokens.issue("brief", new Grant(Role.WRITE, "lock")));
+        RawClient drained = waiting("b", kept);
+
+        server.tokens.revoke("brief").join();
+        assertThat(revoked.answer(false).code()).isEqualTo("UNAUTHENTICATED");
+        server.kv.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
+        assertThat(drained.answer(false).code()).isEqualTo("DRAINING");
+
+        assertThat(holder()).contains("first");
+    }
+
+    @Test
+    void shouldRefuseWhatCannotWait() throws IOException {
+        start();
+
+        assertThat(client.put("/keys/lock?wait=1s", "v").text()).contains("needs the header If-None-Match: *");
+        assertThat(client.put("/keys/lock?wait=1s", "v", "If-Match: \"1\"").status())
+                .isEqualTo(400);
+        assertThat(client.put("/keys/lock?wait=1s", "v".repeat(4097), ABSENT).text())
+                .contains("4096 bytes, the most that a request with 'wait' may have");
+        assertThat(holder()).contains("first");
+    }
+
+    /** Returns when it stands in the line. */
+    private RawClient waiting(String value, String... headers) throws IOException {
+        return waitingWith("wait=10m", value, headers);
+    }
+
+    private RawClient waitingWith(String query, String value, String... headers) throws IOException {
+        AtomicInteger rounds = server.kv.rounds;
+        int before = rounds.get();
+        RawClient waiter = client(server);
+        waiter.send("PUT /keys/lock?" + query + " HTTP/1.1\r\nHost: localhost\r\n" + ABSENT + "\r\n"
+                + String.join("\r\n", headers) + (headers.length == 0 ? "" : "\r\n")
+                + "Content-Length: " + value.length() + "\r\n\r\n" + value);
+        Await.that(() -> rounds.get() > before);
+        return waiter;
+    }
+
+    private void awaitWaiting(int count) {
+        Await.that(() -> {
+            try {
+                return client.get("/metrics").text().contains("\nraftkv_waiting_requests " + count + ".0\n");
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    private Optional<String> holder() {
+        return server.kv.find(Bytes.utf8("lock")).map(found -> found.value().toUtf8());
+    }
+
+    private RawClient client(TestServer of) throws IOException {
+        RawClient another = of.client();
+        opened.add(another);
+        return another;
+    }
+}

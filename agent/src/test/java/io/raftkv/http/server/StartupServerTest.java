@@ -1,0 +1,122 @@
+package io.raftkv.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.config.AgentConfig;
+import io.raftkv.config.ConfigLoader;
+import io.raftkv.config.ConfigSources;
+import io.raftkv.http.RawClient;
+import io.raftkv.it.cluster.FreePorts;
+import io.raftkv.raft.Await;
+import io.raftkv.util.DaemonThreads;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that waits says so on its HTTP port. */
+final class StartupServerTest {
+    /** Fewer than the server's queue holds. */
+    private static final int CALLERS_MAX = 900;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldSayWhatItWaitsForAndServeNothingElse() throws Exception {
+        int port = FreePorts.next();
+        try (StartupServer server = new StartupServer(config(port), Optional.empty())) {
+            assertThatThrownBy(() -> RawClient.connect(port)).isInstanceOf(IOException.class);
+            server.say("joining", "asks node1");
+            server.say("joining", "node1 answered 503");
+            Await.until("the first answer, however starved the machine is", () -> answers(port));
+            try (RawClient client = RawClient.connect(port)) {
+                for (String probe : new String[] {"/health", "/ready"}) {
+                    RawClient.Answer answer = client.get(probe);
+                    assertThat(answer.status()).isEqualTo(503);
+                    assertThat(answer.text())
+                            .contains("\"status\":\"joining\"", "\"node_id\":\"node4\"", "node1 answered 503");
+                }
+                RawClient.Answer answer = client.put("/keys/a", "x");
+                assertThat(answer.status()).isEqualTo(503);
+                assertThat(answer.text()).contains("\"code\":\"NOT_READY\"", "this node is joining");
+            }
+        }
+        try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(free.isBound()).as("the real server finds the port free").isTrue();
+        }
+    }
+
+    /** A script that waits for /ready with a plain curl would wait for ever. */
+    @Test
+    void shouldLeaveNobodyWaitingWhoConnectsWhileItEnds() throws Exception {
+        int port = FreePorts.next();
+        AgentConfig config = config(port);
+        for (int round = 0; round < 40; round++) {
+            List<Socket> callers = new CopyOnWriteArrayList<>();
+            Thread calling;
+            try (StartupServer server = new StartupServer(config, Optional.empty())) {
+                server.say("joining", "asks node1");
+                calling = DaemonThreads.start("calling", () -> connectUntilRefused(port, callers));
+                Await.until("some have connected", () -> !callers.isEmpty());
+            }
+            calling.join();
+            for (Socket caller : callers) {
+                assertThat(hasEnded(caller))
+                        .as("a connection of round %s", round)
+                        .isTrue();
+            }
+        }
+    }
+
+    private static void connectUntilRefused(int port, List<Socket> callers) {
+        try {
+            while (callers.size() < CALLERS_MAX) {
+                callers.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+        } catch (IOException refused) {
+            // The server has ended.
+        }
+    }
+
+    private static boolean hasEnded(Socket caller) {
+        try (caller) {
+            caller.setSoTimeout(20_000);
+            caller.getOutputStream().write('G');
+            return caller.getInputStream().read() < 0;
+        } catch (SocketTimeoutException silent) {
+            return false;
+        } catch (IOException reset) {
+            return true;
+        }
+    }
+
+    private static boolean answers(int port) {
+        try (RawClient client = RawClient.connect(port)) {
+            return client.get("/health").status() == 503;
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    private AgentConfig config(int port) throws Exception {
+        Map<String, String> settings = Map.of(
+                "raft.node_id",
+                "node4",
+                "server.http_addr",
+                "127.0.0.1:" + port,
+                "storage.data_dir",
+                directory.toString());
+        return ConfigLoader.load(new ConfigSources(settings, Map.of(), Optional.empty()))
+                .config();
+    }
+}

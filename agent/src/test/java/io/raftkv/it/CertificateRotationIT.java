@@ -1,0 +1,283 @@
+package io.raftkv.it;
+
+import static io.raftkv.tls.TestAuthority.MEMBER;
+import static io.raftkv.tls.TestAuthority.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.released.ReleasedAgent;
+import io.raftkv.tls.CertificateReloader;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import io.raftkv.tls.PortTlsFiles;
+import io.raftkv.tls.TestAuthority;
+import io.raftkv.util.DaemonThreads;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** One cluster with TLS on both ports, through the life of its certificates. A member of it begins as version 1.0.0. */
+class CertificateRotationIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int GARBAGE_FRAMES = 1000;
+    /** The transport's heartbeat: a request without content, which it answers to whoever it has let in. */
+    private static final byte[] HEARTBEAT = {1, 1, 0, 0, 1, 0, 0, 0, 7, 1, 0, 0, 16, 0, 0, 0, 0, 0, 0, 0, 0, 0};
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    private final TestAuthority first = TestAuthority.named("first");
+    private final TestAuthority second = TestAuthority.named("second");
+    private final AtomicInteger written = new AtomicInteger();
+    private Path both;
+
+    @Test
+    void shouldExchangeCertificatesUnderWritesAndLetNoStrangerIn() throws Exception {
+        both = put(cluster.home().toAbsolutePath().resolve("both.pem"), first.pem() + second.pem());
+        Http.trust(both);
+        TestNode node1 = encrypted(cluster.newNode("node1").set("raft.bootstrap", "true"));
+        TestNode node2 = encrypted(cluster.joining("node2", node1));
+        TestNode node3 = encrypted(cluster.joining("node3", node1)).running(ReleasedAgent.V1_0_0.program());
+        List.of(node1, node2).forEach(node -> node.set("raft.tls.peer_name", MEMBER));
+        cluster.startTogether();
+
+        shouldLeadAndFollowTheReleasedVersion(node3, node1);
+        shouldLetNoStrangerIn(node1);
+
+        AtomicBoolean done = new AtomicBoolean();
+        FutureTask<Void> writes = new FutureTask<>(() -> write(node2, done));
+        DaemonThreads.start("writes", writes);
+        try {
+            shouldKeepTheOldFilesWhileNewOnesAreUnusable(node1);
+            shouldMoveToAnotherAuthority(List.of(node1, node2, node3), writes);
+        } finally {
+            done.set(true);
+        }
+        writes.get();
+
+        shouldCallOthersWithTheNewFiles(node1, node2, node3);
+    }
+
+    private void shouldLeadAndFollowTheReleasedVersion(TestNode released, TestNode ours) throws IOException {
+        for (TestNode leader : List.of(released, ours)) {
+            lead(leader);
+            assertThat(leader.put("by-" + leader.id(), "1").status()).isEqualTo(201);
+            for (TestNode node : cluster.nodes()) {
+                assertThat(node.getServed("/keys/by-" + leader.id()).text()).isEqualTo("1");
+            }
+        }
+        assertThat(released.data().resolve("raft/tls.p12")).exists();
+        assertThat(ours.data().resolve("raft/tls.p12")).doesNotExist();
+    }
+
+    private void shouldLetNoStrangerIn(TestNode node) throws Exception {
+        String before = standing(node);
+        assertThat(isAnswered(node, showing(first.member()))).as("a member").isTrue();
+
+        assertThat(isAnswered(node, showing(first.client(MEMBER))))
+                .as("a client")
+                .isFalse();
+        assertThat(isAnswered(node, showing(second.member()))).as("another CA").isFalse();
+        assertThat(isAnswered(node, Http.trusting(both).getSocketFactory()))
+                .as("no certificate")
+                .isFalse();
+        assertThat(isAnswered(node, SocketFactory.getDefault())).as("no TLS").isFalse();
+        Random random = new Random(7);
+        for (int i = 0; i < GARBAGE_FRAMES; i++) {
+            byte[] garbage = new byte[5 + random.nextInt(200)];
+            random.nextBytes(garbage);
+            if (i % 2 == 0) {
+                System.arraycopy(new byte[] {0x16, 3, 3, 0, (byte) (garbage.length - 5)}, 0, garbage, 0, 5);
+            }
+            try (Socket socket = new Socket("127.0.0.1", node.raftPort())) {
+                socket.getOutputStream().write(garbage);
+            }
+        }
+
+        assertThat(isAnswered(node, showing(first.member()))).as("a member").isTrue();
+        assertThat(standing(node)).isEqualTo(before);
+        assertThat(node.logText()).contains("lacks the name member.raftkv").doesNotContain("\tat ");
+    }
+
+    private void shouldKeepTheOldFilesWhileNewOnesAreUnusable(TestNode node) throws IOException {
+        Certificate old = shown(node.httpPort());
+        IssuedCertificate next = first.member();
+        for (List<String> each : List.of(
+                List.of(new IssuedCertificate(next.certificate(), first.member().key()).pem(), "does not belong to"),
+                List.of(next.pem().substring(0, 300), "is not complete"),
+                List.of(first.member(-2, -1).pem(), "expired at"))) {
+            publish(node, each.get(0), first.pem());
+            Await.that(
+                    "health says: " + each.get(1),
+                    SOON,
+                    () -> node.get("/health").text().contains(each.get(1)));
+
+            assertThat(node.json("/health").path("status").asText()).isEqualTo("degraded");
+            assertThat(node.logText()).contains(each.get(1));
+            assertThat(List.of(shown(node.httpPort()), shown(node.raftPort()))).containsOnly(old);
+        }
+    }
+
+    /** The released version has read its CAs at its start, and keeps its certificate. */
+    private void shouldMoveToAnotherAuthority(List<TestNode> nodes, FutureTask<Void> writes) throws IOException {
+        List<TestNode> ours = nodes.subList(0, 2);
+        for (TestAuthority signer : List.of(first, second)) {
+            IssuedCertificate next = signer.member(-1, 77);
+            for (TestNode node : ours) {
+                publish(node, next.pem(), first.pem() + second.pem());
+            }
+            for (TestNode node : ours) {
+                awaitInUse(node, next);
+            }
+        }
+        int target = written.get() + 20;
+        Await.that("writes go on", SOON, () -> written.get() >= target || writes.isDone());
+    }
+
+    /** Everything that connects to a restarted node does so anew, and that node knows only the second CA. */
+    private void shouldCallOthersWithTheNewFiles(TestNode leader, TestNode follower, TestNode upgraded)
+            throws IOException {
+        upgraded.kill9();
+        publish(upgraded, second.member().pem(), second.pem());
+        upgraded.running(TestNode.binaries().resolve("raftkv-agent")).start();
+        cluster.awaitReady(upgraded);
+        assertThat(upgraded.data().resolve("raft/tls.p12")).doesNotExist();
+
+        lead(upgraded);
+        for (TestNode node : List.of(leader, follower)) {
+            Await.that(
+                    node.id() + " forwards", SOON, () -> node.put("last", "1").status() / 100 == 2);
+            assertThat(node.getServed("/keys/" + (written.get() - 1)).text()).isEqualTo("written");
+        }
+        Await.that(
+                "hellos are answered",
+                SOON,
+                () -> follower.json("/cluster/nodes").findValuesAsText("status").equals(List.of("up", "up", "up")));
+    }
+
+    private void awaitInUse(TestNode node, IssuedCertificate next) throws IOException {
+        String sha256 = PemFiles.fingerprint(next.certificate());
+        Await.that(
+                node.id() + " uses its new certificate",
+                SOON,
+                () -> node.json("/admin/access").findValuesAsText("sha256").equals(List.of(sha256, sha256)));
+
+        assertThat(List.of(shown(node.httpPort()), shown(node.raftPort()))).containsOnly(next.certificate());
+        assertThat(node.get("/health").text()).doesNotContain("CERTIFICATE");
+        assertThat(node.get("/metrics")
+                        .text()
+                        .lines()
+                        .filter(line -> line.startsWith("raftkv_tls_certificate_not_after"))
+                        .map(line -> Math.round(Double.parseDouble(line.substring(line.lastIndexOf(' '))))))
+                .containsExactly(next.certificate().getNotAfter().toInstant().getEpochSecond());
+    }
+
+    /** Not one may fail. */
+    private Void write(TestNode node, AtomicBoolean done) throws IOException {
+        while (!done.get()) {
+            assertThat(node.put(Integer.toString(written.get()), "written").status())
+                    .isEqualTo(201);
+            written.incrementAndGet();
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+        return null;
+    }
+
+    private void lead(TestNode heir) {
+        Await.that(heir.id() + " leads", SOON, () -> {
+            cluster.awaitLeader().post("/cluster/transfer", "{\"node_id\":\"" + heir.id() + "\"}");
+            return cluster.awaitLeader() == heir;
+        });
+    }
+
+    /** Term, data and members. The leader writes entries of its own meanwhile, which change no key. */
+    private static String standing(TestNode node) throws IOException {
+        JsonNode stats = node.json("/stats");
+        JsonNode members = node.json("/cluster/nodes");
+        assertThat(stats.findValue("term")).isNotNull();
+        return stats.findValue("term") + " "
+                + node.get("/keys?values=true").json().path("keys") + " " + members.findValuesAsText("address")
+                + members.findValuesAsText("suffrage");
+    }
+
+    private static boolean isAnswered(TestNode node, SocketFactory sockets) throws SocketTimeoutException {
+        try (Socket socket = sockets.createSocket("127.0.0.1", node.raftPort())) {
+            socket.setSoTimeout((int) SOON.toMillis());
+            socket.getOutputStream().write(HEARTBEAT);
+            return socket.getInputStream().read() == HEARTBEAT[0];
+        } catch (SocketTimeoutException neitherAnsweredNorClosed) {
+            throw neitherAnsweredNorClosed;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    /** To a new connection. */
+    private Certificate shown(int port) throws IOException {
+        try (SSLSocket socket = (SSLSocket) showing(first.member()).createSocket("127.0.0.1", port)) {
+            socket.startHandshake();
+            return socket.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    private SocketFactory showing(IssuedCertificate own) throws IOException {
+        Path file = put(cluster.home().resolve("caller.pem"), own.pem());
+        return new CertificateReloader(PortTlsFiles.ofHttp(file, file, Optional.of(both)))
+                .current()
+                .context()
+                .getSocketFactory();
+    }
+
+    private TestNode encrypted(TestNode node) throws IOException {
+        Path directory = Files.createDirectories(files(node));
+        publish(node, first.member().pem(), node.id().equals("node3") ? first.pem() + second.pem() : first.pem());
+        for (String name : List.of("node.pem", "certificate.pem", "ca.pem")) {
+            Files.createSymbolicLink(directory.resolve(name), Path.of("..data", name));
+        }
+        // Version 1.0.0 reads no certificate from a file that has a key too.
+        String certificate = node.id().equals("node3") ? "certificate.pem" : "node.pem";
+        for (String section : List.of("tls", "raft.tls")) {
+            node.set(section + ".enabled", "true")
+                    .set(
+                            section + ".certificate",
+                            directory.resolve(certificate).toString())
+                    .set(section + ".key", directory.resolve("node.pem").toString())
+                    .set(section + ".ca", directory.resolve("ca.pem").toString());
+        }
+        return node;
+    }
+
+    /** As Kubernetes brings what cert-manager has made: a new directory, and then one link is exchanged. */
+    private void publish(TestNode node, String own, String authorities) throws IOException {
+        Path next = Files.createTempDirectory(files(node), "..");
+        Files.writeString(next.resolve("node.pem"), own);
+        Files.writeString(next.resolve("certificate.pem"), own.replaceFirst("(?s)-----BEGIN PRIVATE.*", ""));
+        Files.writeString(next.resolve("ca.pem"), authorities);
+        Path link = Files.createSymbolicLink(files(node).resolve("..next"), next.getFileName());
+        Files.move(link, files(node).resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Path files(TestNode node) {
+        return cluster.home().toAbsolutePath().resolve("tls-" + node.id());
+    }
+}

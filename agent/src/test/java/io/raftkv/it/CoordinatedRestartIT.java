@@ -1,0 +1,148 @@
+package io.raftkv.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.auth.Tokens;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Http;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.released.ReleasedAgent;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code raftkv-agent in-turn}, as the packages run it after an update. The test plays the service manager. */
+final class CoordinatedRestartIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    private final List<Process> started = new ArrayList<>();
+
+    /** Its command makes a file to ask for the restart, and ends when the file is gone again. */
+    private record Waiting(TestNode node, Process process, Path request) {
+        boolean hasItsTurn() {
+            return Files.exists(request);
+        }
+
+        String words() throws IOException {
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private Waiting inTurn(TestNode node, String wait) throws IOException {
+        Path request = cluster.home().resolve(node.id() + ".restart");
+        ProcessBuilder builder = new ProcessBuilder(
+                        TestNode.binaries().resolve("raftkv-agent").toString(),
+                        "in-turn",
+                        "--pid=" + node.pid(),
+                        "--wait=" + wait,
+                        "--",
+                        "sh",
+                        "-c",
+                        "touch \"$0\"; while [ -e \"$0\" ]; do sleep 0.1; done",
+                        request.toString())
+                .redirectErrorStream(true);
+        builder.environment().put("JAVA_OPTS", TestNode.JAVA_OPTS);
+        Process process = builder.start();
+        started.add(process);
+        return new Waiting(node, process, request);
+    }
+
+    @AfterEach
+    void endCommands() {
+        for (Process process : started) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void shouldRestartOldAgentsOneAfterAnotherWhenAllAskAtOnceAlsoWithAccessControl() throws Exception {
+        cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
+        cluster.equip(node -> node.running(ReleasedAgent.V1_0_0.program()));
+        List<Waiting> waiting = new ArrayList<>();
+        for (TestNode node : cluster.voters(3)) {
+            waiting.add(inTurn(node, "5m"));
+        }
+
+        while (!waiting.isEmpty()) {
+            Waiting next = Await.until(
+                    "a turn",
+                    SOON,
+                    () -> waiting.stream()
+                            .filter(Waiting::hasItsTurn)
+                            .findFirst()
+                            .orElse(null));
+            waiting.remove(next);
+            next.node().terminate();
+            next.node().running(TestNode.binaries().resolve("raftkv-agent")).start();
+            assertThat(waiting).as("while %s is away", next.node().id()).noneMatch(Waiting::hasItsTurn);
+            Files.delete(next.request());
+            assertThat(next.process().waitFor()).as(next.words()).isZero();
+            if (!waiting.isEmpty()) {
+                assertThat(makeToken(next.node()))
+                        .as("a token that old members would not know")
+                        .isNotEqualTo(200);
+            }
+        }
+        Await.that("a token", SOON, () -> makeToken(cluster.awaitLeader()) == 200);
+        assertThat(cluster.awaitLeader().json("/version").at("/formats/access").asInt())
+                .isEqualTo(2);
+    }
+
+    private static int makeToken(TestNode node) throws IOException {
+        String token = "{\"name\":\"app\",\"sha256\":\"" + "0".repeat(64) + "\",\"grants\":[{\"role\":\"read\"}]}";
+        String admin = "Bearer " + Tokens.until("admin", Instant.now().getEpochSecond() + 3600);
+        return Http.send(
+                        "POST",
+                        node.url("/admin/tokens"),
+                        token.getBytes(StandardCharsets.UTF_8),
+                        "Authorization",
+                        admin)
+                .status();
+    }
+
+    @Test
+    void shouldLeaveTheOldProcessRunningWhileTheClusterNeedsItOrItsFilesAreGone() throws Exception {
+        cluster.voters(3);
+        TestNode down = cluster.awaitFollower().kill9();
+        TestNode needed = cluster.awaitFollower();
+
+        Waiting refused = inTurn(needed, "2s");
+
+        assertThat(refused.words())
+                .contains("its old process is still running", down.id() + " is down or behind")
+                .contains("raftkvctl node restart " + needed.id());
+        assertThat(refused.process().waitFor()).isEqualTo(6);
+
+        new LocalDisk().deleteTree(needed.data().resolve("raft"));
+        Await.that("it says so", SOON, () -> needed.get("/health").text().contains("FILES_MISSING"));
+        Waiting lastCopy = inTurn(needed, "5m");
+
+        assertThat(lastCopy.words()).contains("was not restarted", "do not restart it");
+        assertThat(lastCopy.process().waitFor()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldRestartALoneNodeAtOnce() throws Exception {
+        Waiting alone = inTurn(cluster.single(), "5m");
+
+        Await.that("its turn", SOON, alone::hasItsTurn);
+        Files.delete(alone.request());
+
+        assertThat(alone.words()).isEmpty();
+        assertThat(alone.process().waitFor()).isZero();
+    }
+}

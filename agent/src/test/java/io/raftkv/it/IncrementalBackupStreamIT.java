@@ -1,0 +1,100 @@
+package io.raftkv.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.backup.BackupExtractor;
+import io.raftkv.backup.BackupFileEntry;
+import io.raftkv.backup.BackupManifest;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.backup.RestorePointSearch;
+import io.raftkv.backup.RestoreTarget;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.it.cluster.StreamedBackup;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import io.raftkv.it.cluster.TestResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What a node gives out after another backup restores behind it, and a node that cannot go on there says so. */
+final class IncrementalBackupStreamIT {
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    private TestNode node;
+
+    private void write(String name, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            assertThat(node.put(name + i, "x".repeat(2000)).status()).isLessThan(300);
+        }
+    }
+
+    private BackupManifest backUp(String query, Path archive) throws IOException {
+        assertThat(StreamedBackup.of(node, query).readTo(archive, 1, () -> {})).isTrue();
+        return new BackupVerifier(new LocalDisk())
+                .verify(archive, BackupProgress.NONE)
+                .manifest()
+                .orElseThrow();
+    }
+
+    private static String after(BackupManifest parent, long epoch, long term) {
+        return "?parent=b-1&cluster_id=" + parent.clusterId() + "&epoch=" + epoch + "&after_term=" + term
+                + "&after_index=" + parent.last().index();
+    }
+
+    private static String after(BackupManifest parent) {
+        return after(parent, parent.epoch(), parent.last().term());
+    }
+
+    @Test
+    void shouldContinueABackupAsLongAsTheLogReachesBack() throws Exception {
+        cluster.equip(with -> with.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0"));
+        node = cluster.single();
+        write("a", 20);
+        Path first = cluster.home().resolve("first.tar.gz");
+        BackupManifest parent = backUp("", first);
+        write("b", 20);
+        Path second = cluster.home().resolve("second.tar.gz");
+        BackupManifest child = backUp(after(parent), second);
+        assertThat(child.follows()).isEqualTo(parent.last());
+        assertThat(child.files()).allMatch(BackupFileEntry::isSegment);
+        JsonNode now = node.json("/admin/hash");
+        assertThat(child.stateHash()).isEqualTo(now.path("state_hash").asText());
+        assertThat(child.keyCount()).isEqualTo(40);
+
+        TestNode restored = cluster.newNode("restored");
+        RestorePoint end = new RestorePointSearch(new LocalDisk(), Optional.empty())
+                .find(List.of(first, second), RestoreTarget.LATEST, BackupProgress.NONE);
+        new BackupExtractor(new LocalDisk()).extract(end, restored.data(), Optional.empty(), BackupProgress.NONE);
+        assertThat(restored.offline("hash").text()).contains(child.stateHash());
+
+        BackupManifest all = backUp("?from=oldest", cluster.home().resolve("all.tar.gz"));
+        assertThat(all.follows().index()).isZero();
+        assertThat(all.stateHash()).isEqualTo(child.stateHash());
+
+        requireRefused(after(parent, parent.epoch() + 1, parent.last().term()), "epoch");
+        requireRefused(after(parent, parent.epoch(), parent.last().term() + 1), "has term");
+        write("c", 100);
+        assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
+        write("d", 100);
+        assertThat(node.post("/admin/snapshot", "").status()).isEqualTo(200);
+        requireRefused(after(parent), "wal.compaction_margin");
+        write("e", 100);
+        BackupManifest past = backUp("?from=oldest", cluster.home().resolve("past.tar.gz"));
+        assertThat(past.standsAlone()).isTrue();
+        assertThat(past.last().index() - past.follows().index()).isGreaterThanOrEqualTo(100);
+    }
+
+    private void requireRefused(String query, String reason) throws IOException {
+        TestResponse answer = node.get("/admin/backup" + query);
+        assertThat(answer.status()).isEqualTo(409);
+        assertThat(answer.text()).contains("NO_CONTINUATION").contains(reason).contains("Create a full backup");
+    }
+}

@@ -1,0 +1,54 @@
+package io.raftkv.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.TestCluster;
+import io.raftkv.it.cluster.TestNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What a failed test leaves of agents that hang. */
+final class UnresponsiveAgentsIT {
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @Test
+    void shouldLeaveTheThreadsOfEachAgentThatDoesNotAnswerAndNameTheFile() {
+        TestNode answering = cluster.single();
+        TestNode waiting =
+                cluster.joining("waiting", cluster.newNode("never-started")).launch();
+        Await.that(
+                "it waits for its cluster",
+                TestCluster.LEADER_WITHIN,
+                () -> waiting.get("/health").status() == 503);
+        TestNode paused =
+                cluster.newNode("paused").set("raft.enabled", "false").start().pause();
+
+        String printed = errorsOf(() -> cluster.close(true));
+
+        Path kept = cluster.home().toAbsolutePath();
+        assertThat(printed).contains(kept.resolve("waiting/threads.txt").toString());
+        assertThat(kept.resolve("waiting/agent.log")).exists();
+        assertThat(kept.resolve("waiting/threads.txt")).content().contains("\"main\"", "Locked ownable synchronizers");
+        assertThat(printed).contains(kept.resolve("paused/threads.txt").toString());
+        assertThat(printed).doesNotContain(answering.id() + "/threads.txt");
+        assertThat(paused.isAlive()).isFalse();
+    }
+
+    private static String errorsOf(Runnable work) {
+        PrintStream before = System.err;
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
+        try {
+            work.run();
+        } finally {
+            System.setErr(before);
+        }
+        return errors.toString(StandardCharsets.UTF_8);
+    }
+}

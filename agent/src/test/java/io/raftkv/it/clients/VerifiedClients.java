@@ -1,0 +1,95 @@
+package io.raftkv.it.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.it.cluster.Await;
+import io.raftkv.it.cluster.Server;
+import io.raftkv.linearizability.CheckMode;
+import io.raftkv.linearizability.History;
+import io.raftkv.linearizability.HistoryChecker;
+import io.raftkv.linearizability.Operation;
+import io.raftkv.linearizability.Verdict;
+import io.raftkv.linearizability.WatchChecker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Clients at every node of a cluster, and at last the judgement on what they were told. */
+public final class VerifiedClients implements AutoCloseable {
+    public static final int BUSY = Campaign.scaled(300, 30);
+    /** Where nodes start again and again, and need the processor more. */
+    public static final int QUIET = Campaign.scaled(3_000, 500);
+
+    private static final Duration OPERATIONS_WITHIN = Duration.ofMinutes(10);
+
+    private final History history = new History();
+    private final KvClient client = new KvClient(history, false);
+    private final Workload workload;
+    private Optional<WatchWorkload> followers = Optional.empty();
+    private Optional<LockWorkload> holders = Optional.empty();
+
+    private VerifiedClients(List<? extends Server> servers, int pauseMillisMax, long seed) {
+        workload = Workload.start(servers, client, pauseMillisMax, seed);
+    }
+
+    /** @param pauseMillisMax how long a client may wait between two requests: {@link #BUSY}, {@link #QUIET} */
+    public static VerifiedClients start(List<? extends Server> servers, int pauseMillisMax, long seed) {
+        return new VerifiedClients(servers, pauseMillisMax, seed);
+    }
+
+    /** Adds clients that watch the keys, and are judged too. @param servers the members at the time of asking */
+    public void watch(Supplier<List<? extends Server>> servers, long seed) {
+        followers = Optional.of(new WatchWorkload(servers, seed));
+    }
+
+    /** Adds clients with sessions, locks and keys that expire, which are judged too. */
+    public void hold(Supplier<List<? extends Server>> servers, long seed) {
+        holders = Optional.of(new LockWorkload(servers, seed));
+    }
+
+    /** Waits until that many operations are recorded. */
+    public void await(int operations) {
+        Await.that(operations + " operations", OPERATIONS_WITHIN, () -> history.size() >= operations);
+    }
+
+    /**
+     * Ends the clients' work, reads everything once more, and fails unless one copy of the data could have answered all of
+     * this.
+     *
+     * @param directory where {@code history.txt} is left
+     * @return what the clients did, for a report
+     */
+    public String judge(Path directory) throws IOException {
+        workload.close();
+        holders.ifPresent(holding -> System.out.println("locks: " + holding.judge()));
+        workload.readEverything();
+        List<Operation> operations = history.operations();
+        Path file = directory.resolve("history.txt");
+        long origin = operations.get(0).invoked();
+        Files.write(
+                file, (Iterable<String>) operations.stream().map(operation -> operation.describe(origin))::iterator);
+        for (CheckMode evidence : CheckMode.values()) {
+            Verdict verdict = HistoryChecker.check(operations, evidence);
+            System.out.println("by " + evidence + ": " + verdict);
+            assertThat(verdict).as("history in %s", file).isInstanceOf(Verdict.Linearizable.class);
+        }
+        followers.ifPresent(
+                watching -> System.out.println("watchers: " + WatchChecker.check(operations, watching.finish())));
+        return operations.size() + " operations ("
+                + operations.stream().filter(Operation::isUnknown).count() + " unknown), without effect "
+                + client.withoutEffect();
+    }
+
+    /** Ends the clients' work. */
+    @Override
+    public void close() {
+        followers.ifPresent(WatchWorkload::close);
+        holders.ifPresent(LockWorkload::close);
+        workload.close();
+    }
+}

@@ -1,0 +1,27 @@
+package io.raftkv.it.faults;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.it.cluster.TestCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * As {@link LinearizabilityIT}, with five nodes and the faults that come after those of three; apart, to run beside it.
+ */
+class FiveNodeLinearizabilityIT {
+    private static final int FAULTS = Campaign.scaled(6, 14);
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @Test
+    void shouldStayLinearizableWithFiveNodes() {
+        Campaign.of("faults on five nodes", 1, 10)
+                .forEachSeed(seed -> VerifiedClusterRun.run(
+                        cluster,
+                        5,
+                        seed,
+                        Campaign.scaled(2_000, 9_000),
+                        network -> new Nemesis(cluster, network, seed, LinearizabilityIT.FAULTS).run(FAULTS)));
+    }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.it.faults;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.it.clients.VerifiedClients;
+import io.raftkv.it.cluster.TestCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A cluster stays linearizable and able to decide while its members change under kills and partitions, and each change
+ * is carried out in the end, or was never begun.
+ */
+class MembershipChurnIT {
+    private static final int NODES = 5;
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster();
+
+    @Test
+    void shouldStayWholeWhileMembersChangeUnderFaults() {
+        Campaign.of("members change under faults", 1, 1)
+                .forEachSeed(seed -> VerifiedClusterRun.run(
+                        cluster,
+                        NODES,
+                        seed,
+                        Campaign.scaled(500, 50_000),
+                        VerifiedClients.QUIET,
+                        network -> new MembershipChurn(cluster, network, seed).run(Campaign.scaled(6, 100))));
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftkv.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Old versions of systemd lose messages, and kill a service whose readiness they did not hear of. */
+final class SystemdNotifierTest {
+    private static final Duration TIME_FOR_A_START = Duration.ofMinutes(15);
+
+    private final List<String> heard = new ArrayList<>();
+    private Duration passed = Duration.ZERO;
+
+    @Test
+    void shouldBeHeardEvenIfSeveralMessagesAreLost() {
+        int lost = 5;
+        List<String> said = new ArrayList<>();
+        SystemdNotifier supervisor = new SystemdNotifier(
+                true,
+                message -> {
+                    said.add(message);
+                    if (said.size() > lost) {
+                        heard.add(message);
+                    }
+                },
+                pause -> passed = passed.plus(pause));
+
+        supervisor.ready();
+
+        assertThat(heard).isNotEmpty().containsOnly("READY=1");
+        assertThat(passed).isLessThan(TIME_FOR_A_START.dividedBy(2));
+    }
+
+    @Test
+    void shouldNotCallANodeReadyThatStops() {
+        SystemdNotifier[] supervisor = new SystemdNotifier[1];
+        supervisor[0] = new SystemdNotifier(true, heard::add, pause -> supervisor[0].stopping());
+
+        supervisor[0].ready();
+
+        assertThat(heard).containsExactly("READY=1", "STOPPING=1");
+    }
+
+    @Test
+    void shouldSayNothingWhereNobodyListens() {
+        SystemdNotifier supervisor = new SystemdNotifier(false, heard::add, pause -> passed = passed.plus(pause));
+
+        supervisor.ready();
+        supervisor.stopping();
+
+        assertThat(heard).isEmpty();
+        assertThat(passed).isZero();
+    }
+}

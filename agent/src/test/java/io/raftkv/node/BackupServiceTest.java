@@ -1,0 +1,188 @@
+package io.raftkv.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.backup.BackupInvalidException;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.StateHeader;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.node.bootstrap.NodeIncarnation;
+import io.raftkv.node.bootstrap.PreparedNode;
+import io.raftkv.node.bootstrap.StartingNode;
+import io.raftkv.node.cluster.LeaderTracker;
+import io.raftkv.node.cluster.MemberDirectory;
+import io.raftkv.node.cluster.NotServingReason;
+import io.raftkv.node.cluster.ServingGate;
+import io.raftkv.snapshot.PublishedSnapshot;
+import io.raftkv.wal.Wal;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node gives out as a backup: all that it applied, nothing else, and nothing once it is fenced. */
+final class BackupServiceTest {
+    private static final int UNCOMMITTED = 7;
+
+    @TempDir
+    private Path directory;
+
+    private final ServingGate gate = new ServingGate();
+    private NodeIncarnation life;
+    private Optional<PublishedSnapshot> newest = Optional.empty();
+    private Supplier<StateHeader> state;
+    private BackupService backups;
+    private Path archive;
+
+    private Wal wal;
+    private DiskReserve reserve;
+
+    @BeforeEach
+    void start() throws Exception {
+        archive = directory.resolve("archive");
+        StartingNode node = new StartingNode(directory.resolve("data"), "node1", "raft.bootstrap=true");
+        PreparedNode prepared = node.start();
+        life = new NodeIncarnation(prepared, 1);
+        life.write("in-the-snapshot", 300);
+        PublishedSnapshot snapshot = life.snapshot();
+        life.write("in-the-log", 100);
+        StateHeader applied = life.header();
+        state = () -> applied;
+        life.write("not-applied", UNCOMMITTED);
+        FakeBackupEngine engine =
+                new FakeBackupEngine(life.appliedIndex() - UNCOMMITTED, () -> newest = Optional.of(snapshot));
+        wal = prepared.wal().wal();
+        reserve = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
+        backups = new BackupService(
+                FakeBackupEngine.parts(directory.resolve("data"), prepared),
+                engine,
+                () -> state.get(),
+                () -> newest,
+                gate,
+                new LeaderTracker(engine, new MemberDirectory()),
+                reserve);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        life.close();
+    }
+
+    @Test
+    void shouldHoldWhatIsAppliedAndNothingAfterIt() throws IOException {
+        LogPosition last;
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.LINEARIZABLE, Optional.empty())) {
+            last = backup.last();
+            try (var target = Files.newOutputStream(archive)) {
+                backup.writeTo(target);
+            }
+        }
+        assertThat(last.index()).isEqualTo(life.appliedIndex() - UNCOMMITTED);
+        assertThat(new BackupVerifier(new LocalDisk())
+                        .verify(archive, BackupProgress.NONE)
+                        .last())
+                .isEqualTo(last);
+    }
+
+    /** The others committed an entry that this disk does not have yet. */
+    @Test
+    void shouldWaitForTheLogWhereTheStateIsAheadOfIt() throws Exception {
+        StateHeader ahead = ahead();
+        assertThatThrownBy(() -> {
+                    state = () -> ahead;
+                    backups.prepare(ReadConsistency.STALE, Optional.empty());
+                })
+                .isInstanceOfSatisfying(
+                        ApiException.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NOT_READY));
+
+        List<CompletableFuture<Void>> written = new ArrayList<>();
+        state = () -> {
+            written.add(CompletableFuture.runAsync(this::writeOne));
+            return ahead;
+        };
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
+            assertThat(backup.last()).isEqualTo(ahead.applied());
+        }
+        written.forEach(CompletableFuture::join);
+    }
+
+    private StateHeader ahead() {
+        LogPosition last = life.header().applied();
+        return life.header().withApplied(new LogPosition(last.term(), last.index() + 1));
+    }
+
+    private void writeOne() {
+        try {
+            life.write("late", 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void shouldEndNoArchiveOnceItIsFenced() throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                gate.close(
+                        NotServingReason.SUPERSEDED,
+                        new HealthProblem(HealthProblem.SUPERSEDED, "the cluster went on without this node"));
+                super.write(bytes, offset, length);
+            }
+        };
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
+            assertThatThrownBy(() -> backup.writeTo(written))
+                    .isInstanceOfSatisfying(
+                            ApiException.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.SUPERSEDED));
+        }
+        Files.write(archive, written.toByteArray());
+        assertThatThrownBy(() -> new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE))
+                .isInstanceOf(BackupInvalidException.class);
+    }
+
+    @Test
+    void shouldBeginNoneWhileItIsFenced() {
+        gate.close(NotServingReason.DIVERGED, new HealthProblem(HealthProblem.DIVERGED, "its state differs"));
+        assertThatThrownBy(() -> backups.prepare(ReadConsistency.STALE, Optional.empty()))
+                .hasMessageContaining("its state differs");
+        gate.open(NotServingReason.DIVERGED);
+        gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
+        assertThatThrownBy(() -> backups.prepare(ReadConsistency.STALE, Optional.empty()))
+                .hasMessageContaining("starting");
+    }
+
+    /** Fetched byte by byte for hours: the node needs the disk to live, and the backup can be made elsewhere. */
+    @Test
+    void shouldGiveUpWhatFillsTheDiskOfTheNode() throws IOException {
+        try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
+            reserve.measure();
+            backup.writeTo(OutputStream.nullOutputStream());
+            life.write("more-than-a-segment", 1500);
+            wal.truncatePrefix(wal.lastIndex());
+
+            assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
+                    .isInstanceOfSatisfying(
+                            ApiException.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NO_SPACE));
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.raftkv.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ThrottledReadIndexTest {
+    private final AtomicLong begun = new AtomicLong();
+
+    private ThrottledReadIndex rounds(Duration apart) {
+        return new ThrottledReadIndex(
+                () -> CompletableFuture.completedFuture(begun.incrementAndGet()), apart.toNanos());
+    }
+
+    @Test
+    void shouldLetThoseShareARoundWhoComeRightAfterOne() {
+        ThrottledReadIndex rounds = rounds(Duration.ofMinutes(1));
+
+        assertThat(rounds.join()).isCompletedWithValue(1L);
+        List<CompletableFuture<Long>> waiting = Stream.generate(rounds::join)
+                .limit(ThrottledReadIndex.CALLERS - 1)
+                .toList();
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+
+        assertThat(rounds.join()).isCompletedWithValue(2L);
+        assertThat(waiting).allMatch(caller -> caller.join() == 2);
+    }
+
+    @Test
+    void shouldGiveALoneCallerARoundThatBeginsAfterItsCall() {
+        ThrottledReadIndex rounds = rounds(Duration.ofMillis(2));
+
+        for (long round = 1; round <= 5; round++) {
+            assertThat(rounds.join()).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(round);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftkv.node.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.backup.ArchivedState;
+import io.raftkv.backup.BackupExtractor;
+import io.raftkv.backup.BackupProgress;
+import io.raftkv.backup.BackupSource;
+import io.raftkv.backup.BackupStart;
+import io.raftkv.backup.BackupVerifier;
+import io.raftkv.backup.BackupWriter;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A backup restored under a new cluster id founds a cluster of its own while the one that it comes from is alive. */
+class RestoreAsNewClusterTest {
+    private static final UUID NEW = UUID.fromString("00000000-0000-4000-8000-000000000002");
+
+    @TempDir
+    Path home;
+
+    private String clusterId;
+    private Map<String, String> content;
+    private RestorePoint point;
+
+    @BeforeEach
+    void backUp() throws Exception {
+        Path data = home.resolve("node1");
+        Path archive = home.resolve("backup.tar.gz");
+        PreparedNode prepared =
+                new StartingNode(data, "node1").with("raft.bootstrap", "true").start();
+        clusterId = prepared.identity().clusterId().toString();
+        try (NodeIncarnation life = new NodeIncarnation(prepared, 3)) {
+            life.members("node1=node1:7000", "node2=node2:7000").write("a", 10);
+            Path snapshot = life.snapshot().directory();
+            life.write("b", 10).members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
+            content = life.content();
+            BackupSource source = new BackupSource(
+                    new BackupStart.Snapshot(snapshot),
+                    data,
+                    new ArchivedState(life.appliedIndex(), 20, life.stateHash()),
+                    "test");
+            new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgress.NONE);
+        }
+        point = RestorePoint.endOf(new BackupVerifier(new LocalDisk()).verify(archive, BackupProgress.NONE));
+    }
+
+    private StartingNode restored(Optional<UUID> newClusterId) throws IOException {
+        Path data = home.resolve("restored");
+        new BackupExtractor(new LocalDisk()).extract(point, data, newClusterId, BackupProgress.NONE);
+        StartingNode node = new StartingNode(data, "dr1").with("raft.bootstrap", "true");
+        node.answers("http://node1:8000", "node1", clusterId, false);
+        node.answers("http://node2:8000", "node2", clusterId, false);
+        node.answers("http://node3:8080", "node3", clusterId, false);
+        return node;
+    }
+
+    @Test
+    void shouldFoundAClusterOfItsOwnWithAllData() throws Exception {
+        StartingNode node = restored(Optional.of(NEW));
+        PreparedNode prepared = node.start();
+        assertThat(node.asked).isEmpty();
+        assertThat(prepared.identity().clusterId()).isEqualTo(NEW);
+        try (NodeIncarnation life = new NodeIncarnation(prepared, 4)) {
+            assertThat(life.content()).isEqualTo(content);
+        }
+    }
+
+    @Test
+    void shouldNotFoundASecondClusterOfTheSameId() throws Exception {
+        StartingNode node = restored(Optional.empty());
+        assertThatThrownBy(node::start).isInstanceOf(StartRefusedException.class);
+        assertThat(node.joins).isNotEmpty();
+    }
+}

@@ -1,0 +1,266 @@
+package io.raftkv.node.expiry;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.auth.Caller;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.write.RequestTrace;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+
+/** When keys and sessions end, in simulated time. */
+final class ExpirySchedulerTest {
+    private static final Caller ANYBODY = Caller.TOLERATED;
+    private static final Duration LOOK = Duration.ofNanos(ExpiryScheduler.LOOK_NANOS);
+
+    private final SteppedExpiry node = new SteppedExpiry();
+
+    @Test
+    void shouldEndAKeyNeverBeforeItsTimeAndSoonAfter() {
+        node.pass(ofHours(1));
+        put("a", new ExpiryPolicy.Ttl(30_000));
+
+        node.pass(ofMillis(29_999));
+        assertThat(has("a")).isTrue();
+        node.pass(LOOK.multipliedBy(2));
+
+        assertThat(has("a")).isFalse();
+        assertThat(node.service.figures().expiredKeys()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldKeepAKeyThatWasWrittenAgain() {
+        put("permanent", new ExpiryPolicy.Ttl(1000));
+        put("longer", new ExpiryPolicy.Ttl(1000));
+        put("permanent", null);
+        put("longer", new ExpiryPolicy.Ttl(60_000));
+
+        node.pass(ofSeconds(59));
+
+        assertThat(List.of(has("permanent"), has("longer"))).containsOnly(true);
+    }
+
+    @Test
+    void shouldFindAShortLifeThatBeginsBehindALongOne() {
+        put("long", new ExpiryPolicy.Ttl(ofDays(1).toMillis()));
+        node.pass(ofSeconds(25));
+        put("short", new ExpiryPolicy.Ttl(1000));
+
+        node.pass(ofSeconds(2));
+
+        assertThat(List.of(has("long"), has("short"))).containsExactly(true, false);
+    }
+
+    @Test
+    void shouldNotCountTheTimeWithoutALeader() {
+        put("a", new ExpiryPolicy.Ttl(60_000));
+        node.pass(ofSeconds(45));
+
+        node.elect(ofDays(1));
+
+        node.pass(ofSeconds(14));
+        assertThat(has("a")).isTrue();
+        node.pass(ofMillis(1000 + ExpiryScheduler.TICK_MILLIS));
+        assertThat(has("a")).as("at most one tick was lost").isFalse();
+    }
+
+    @Test
+    void shouldNotEndSessionsBecauseTheLeaderHungHadNoMajorityOrServedNobody() {
+        long id = open(10);
+
+        node.hang(ofMinutes(5));
+        node.pass(ofSeconds(1));
+        node.majority = false;
+        node.pass(ofMinutes(5));
+        node.majority = true;
+        node.pass(ofSeconds(1));
+        node.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
+        node.pass(ofMinutes(5));
+        node.refusal = Optional.empty();
+        node.pass(ofSeconds(1));
+
+        assertThat(renews(id)).isTrue();
+    }
+
+    @Test
+    void shouldGiveEverySessionItsFullTimeUnderANewLeader() {
+        long id = open(10);
+        put("a", new ExpiryPolicy.Session(id));
+        node.pass(ofMinutes(1).dividedBy(7));
+        assertThat(renews(id)).isTrue();
+
+        node.elect(ofMillis(100));
+
+        node.pass(ofMillis(9_900));
+        assertThat(has("a")).isTrue();
+        node.pass(ofSeconds(1));
+        assertThat(has("a")).isFalse();
+        assertThat(renews(id)).isFalse();
+    }
+
+    @Test
+    void shouldConfirmNoRenewalWithoutAMajority() {
+        long id = open(10);
+        node.majority = false;
+
+        assertThatThrownBy(() -> node.service.renew(ANYBODY, id).join()).hasMessageContaining("no majority");
+    }
+
+    @Test
+    void shouldConfirmNoRenewalOfASessionWhoseEndMayBeInTheLog() {
+        long id = open(1);
+        node.losesProposals = true;
+        node.pass(ofSeconds(2));
+
+        assertThatThrownBy(() -> node.service.renew(ANYBODY, id).join()).hasMessageEndingWith("lost");
+
+        node.losesProposals = false;
+        node.elect(Duration.ZERO);
+        assertThat(renews(id)).as("the end was never committed").isTrue();
+    }
+
+    @Test
+    void shouldWriteNothingForRenewalsOrWhileNothingCanEnd() {
+        put("a", new ExpiryPolicy.Ttl(1000));
+        node.pass(ofSeconds(15));
+        assertThat(node.deadlines.needLooks()).isFalse();
+        long id = open(3);
+        int entries = node.log.size();
+
+        for (int i = 0; i < 100; i++) {
+            node.pass(ofSeconds(1));
+            assertThat(renews(id)).isTrue();
+        }
+
+        assertThat(node.log).hasSize(entries);
+    }
+
+    @Test
+    void shouldEndManyKeysInSmallCommandsThatLeaveSessionsTheirTurn() {
+        List<Mutation> many = IntStream.range(0, 5500)
+                .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.EMPTY, new ExpiryPolicy.Ttl(1000)))
+                .toList();
+        node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
+        open(1);
+
+        node.pass(ofSeconds(2));
+
+        assertThat(node.state.header().keyCount()).isZero();
+        List<Command> ends =
+                node.log.stream().skip(2).map(group -> group.commands().get(0)).toList();
+        assertThat(ends.get(0)).isInstanceOf(Command.EndSession.class);
+        assertThat(ends.subList(1, ends.size()))
+                .extracting(command -> ((Command.Expire) command).keys().size())
+                .containsExactly(1000, 1000, 1000, 1000, 1000, 500);
+    }
+
+    @Test
+    void shouldRemoveAllKeysOfALargeSessionWhetherItIsClosedOrExpires() {
+        long closed = open(60);
+        long expiring = open(1);
+        for (long id : List.of(closed, expiring)) {
+            List<Mutation> many = IntStream.range(0, 2500)
+                    .<Mutation>mapToObj(
+                            i -> new Mutation.Put(Bytes.utf8(id + "/" + i), Bytes.EMPTY, new ExpiryPolicy.Session(id)))
+                    .toList();
+            node.submit(new Command.Write(KeyNamespace.DATA, List.of(), many)).join();
+        }
+
+        node.service.close(ANYBODY, closed).join();
+        assertThat(node.state.header().keyCount()).isEqualTo(2500);
+        node.pass(ofSeconds(2));
+
+        assertThat(node.state.header().keyCount()).isZero();
+        assertThat(node.service.figures())
+                .extracting("sessions", "closed", "expired")
+                .containsExactly(0L, 1L, 1L);
+    }
+
+    /** Real time is the judge here, not the service clock. */
+    @RepeatedTest(20)
+    void shouldEndNothingEarlyWhateverHappensToLeaders() {
+        long seed = new Random().nextLong();
+        Random random = new Random(seed);
+        Map<String, Long> promisedUntil = new HashMap<>();
+        Map<Long, Integer> sessions = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            int seconds = 1 + random.nextInt(20);
+            Duration some = ofMillis(random.nextInt(3000));
+            switch (random.nextInt(8)) {
+                case 0 -> {
+                    put("key" + step, new ExpiryPolicy.Ttl(seconds * 1000L));
+                    promisedUntil.put(
+                            "key" + step, node.nanos + ofSeconds(seconds).toNanos());
+                }
+                case 1 -> {
+                    long id = open(seconds);
+                    put("of" + id, new ExpiryPolicy.Session(id));
+                    sessions.put(id, seconds);
+                    promisedUntil.put("of" + id, node.nanos + ofSeconds(seconds).toNanos());
+                }
+                case 2 ->
+                    sessions.forEach((id, ttl) -> {
+                        if (random.nextBoolean() && renews(id)) {
+                            promisedUntil.put(
+                                    "of" + id, node.nanos + ofSeconds(ttl).toNanos());
+                        }
+                    });
+                case 3 -> node.hang(some);
+                case 4 -> node.elect(some.dividedBy(10));
+                default -> node.pass(some);
+            }
+            promisedUntil.forEach((key, until) -> assertThat(has(key) || node.nanos >= until)
+                    .as("%s lives, seed %d", key, seed)
+                    .isTrue());
+        }
+        node.pass(ofSeconds(22));
+        assertThat(node.state.header().keyCount()).as("seed %d", seed).isZero();
+    }
+
+    private void put(String key, ExpiryPolicy lifetime) {
+        Mutation put = new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY, lifetime);
+        node.submit(new Command.Write(KeyNamespace.DATA, List.of(), List.of(put)))
+                .join();
+    }
+
+    private boolean has(String key) {
+        return node.state.get(KeyNamespace.DATA, Bytes.utf8(key)) != null;
+    }
+
+    private long open(int seconds) {
+        return node.service
+                .open(ANYBODY, ofSeconds(seconds), "", new RequestTrace())
+                .join()
+                .id();
+    }
+
+    private boolean renews(long id) {
+        return node.service
+                .renew(ANYBODY, id)
+                .handle((session, failure) -> {
+                    assertThat(failure == null || ((ApiException) failure.getCause()).code() == ErrorCode.SESSION_LOST)
+                            .isTrue();
+                    return failure == null;
+                })
+                .join();
+    }
+}

@@ -1,0 +1,150 @@
+package io.raftkv.node.fencing;
+
+import static io.raftkv.node.cluster.HelloFixture.from;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.raftkv.api.HealthProblem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Replicas that differ are seen, and the one that the majority contradicts stops serving. */
+final class DivergenceDetectorTest {
+    private static final long INDEX = DivergenceDetector.INTERVAL_ENTRIES;
+
+    private final List<Boolean> alarms = new ArrayList<>();
+    private final List<HealthProblem> outvoted = new ArrayList<>();
+    private DivergenceDetector hashes = among("node1", "node2", "node3");
+
+    private DivergenceDetector among(String... voters) {
+        return new DivergenceDetector("node1", () -> Set.of(voters), outvoted::add, alarms::add);
+    }
+
+    @Test
+    void shouldFindNothingInEqualReplicasAndAtDifferentIndexes() {
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "aa").hello());
+        hashes.heard(from("node3").hash(2 * INDEX, "bb").hello());
+        hashes.heard(from("node3").hello());
+
+        assertThat(hashes.alarm()).isEmpty();
+        assertThat(alarms).isEmpty();
+        assertThat(outvoted).isEmpty();
+    }
+
+    @Test
+    void shouldRaiseTheAlarmButNotAccuseANodeWhoseStateTheMajorityShares() {
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+
+        assertThat(hashes.alarm().orElseThrow().details())
+                .containsOnly(
+                        entry("index", Long.toString(INDEX)), entry("hash.node1", "aa"), entry("hash.node2", "bb"));
+        assertThat(alarms).as("it could be this one").containsExactly(true);
+        hashes.heard(from("node3").hash(INDEX, "aa").hello());
+        assertThat(alarms).as("it is the other one").containsExactly(true, false);
+        assertThat(hashes.alarm()).isPresent();
+        assertThat(outvoted).isEmpty();
+    }
+
+    @Test
+    void shouldStopServingWhenTheMajorityHoldsAnotherState() {
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+        assertThat(outvoted).isEmpty();
+
+        hashes.own(INDEX, "aa");
+
+        assertThat(outvoted).hasSize(1);
+        assertThat(outvoted.get(0).remedy()).contains("raftkvctl replace node1");
+    }
+
+    @Test
+    void shouldStopNeitherOfTwoVotersNorAnyOfFourThatAreSplitInHalf() {
+        hashes = among("node1", "node2");
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        assertThat(hashes.alarm()).isPresent();
+
+        hashes = among("node1", "node2", "node3", "node4");
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+        hashes.heard(from("node4").hash(INDEX, "aa").hello());
+        assertThat(hashes.alarm()).isPresent();
+
+        assertThat(outvoted).isEmpty();
+    }
+
+    @Test
+    void shouldNotLetNonvotersAndStrangersOutvoteAVoter() {
+        hashes = among("node1");
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+
+        assertThat(hashes.alarm()).isPresent();
+        assertThat(outvoted).isEmpty();
+    }
+
+    @Test
+    void shouldLetTheVotersOutvoteANonvoter() {
+        hashes = among("node2");
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+
+        assertThat(outvoted).hasSize(1);
+    }
+
+    @Test
+    void shouldCountOneMemberOnceHoweverOftenItSpeaks() {
+        hashes.own(INDEX, "aa");
+        for (int i = 0; i < 10; i++) {
+            hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        }
+        assertThat(outvoted).isEmpty();
+    }
+
+    @Test
+    void shouldEndTheAlarmWhenAllVotersAgreeAtALaterIndex() {
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.own(2 * INDEX, "cc");
+        hashes.heard(from("node2").hash(2 * INDEX, "cc").hello());
+        assertThat(hashes.alarm()).as("node3 was not heard").isPresent();
+        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        assertThat(alarms).as("a late word of the old difference").containsExactly(true, false);
+
+        hashes.heard(from("node3").hash(2 * INDEX, "cc").hello());
+
+        assertThat(hashes.alarm()).isEmpty();
+        assertThat(alarms).containsExactly(true, false);
+    }
+
+    @Test
+    void shouldEndTheAlarmWhenTheMemberThatDifferedHasBegunAnew() {
+        hashes.own(INDEX, "aa");
+        hashes.heard(from("node2").hash(INDEX, "aa").hello());
+        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+        hashes.heard(from("node2").instance("after another replacement").hello());
+        assertThat(hashes.alarm()).as("node3 still differs").isPresent();
+
+        hashes.heard(from("node3").instance("after its replacement").hello());
+
+        assertThat(hashes.alarm()).isEmpty();
+    }
+
+    @Test
+    void shouldTellTheSampleThatTheOtherCanCompare() {
+        assertThat(hashes.latest()).isNull();
+        assertThat(hashes.comparable(INDEX)).isNull();
+        hashes.own(INDEX, "aa");
+        hashes.own(2 * INDEX, "bb");
+        assertThat(hashes.latest()).isEqualTo(new StateHashSample(2 * INDEX, "bb"));
+        assertThat(hashes.comparable(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
+        assertThat(hashes.comparable(3 * INDEX)).isEqualTo(hashes.latest());
+        assertThat(hashes.comparable(null)).isEqualTo(hashes.latest());
+    }
+}

@@ -1,0 +1,159 @@
+package io.raftkv.node.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.command.Bytes;
+import io.raftkv.statemachine.AppliedChanges;
+import io.raftkv.statemachine.AppliedKeyChange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** The ring against a plain list of everything that it was ever given. */
+final class WatchBufferTest {
+    private static final int BYTES = WatchBuffer.BYTES_MIN;
+
+    @Test
+    void shouldTellWhatAListTellsOrThatItHasForgotten() {
+        Campaign.of("history against a list", 3, 100).forEachSeed(seed -> {
+            Random random = new Random(seed);
+            WatchBuffer history = new WatchBuffer(BYTES, 0);
+            List<KeyChangeEvent> list = new ArrayList<>();
+            long unknownUpTo = 0;
+            int forgotten = 0;
+            for (int step = 0; step < 10_000; step++) {
+                if (random.nextInt(1500) == 0) {
+                    unknownUpTo = history.newest() + 1 + random.nextInt(100);
+                    if (random.nextBoolean()) {
+                        history.startOver(unknownUpTo);
+                    } else {
+                        history.append(new AppliedChanges(unknownUpTo, List.of()), unknownUpTo, 0);
+                    }
+                }
+                append(history, list, random, step);
+                assertThat(history.oldest()).isBetween(unknownUpTo, history.newest());
+                long after = history.oldest() - 20 + random.nextLong(history.newest() - history.oldest() + 21);
+                long upTo = Math.min(history.newest(), after + random.nextInt(40));
+                List<KeyChangeEvent> read = new ArrayList<>();
+                Predicate<Bytes> wanted = key -> key.length() % 3 != 0;
+                boolean whole = history.read(after, upTo, wanted, read::add);
+                assertThat(whole).isEqualTo(after >= history.oldest());
+                forgotten += whole ? 0 : 1;
+                assertThat(read).isEqualTo(whole ? between(list, after, upTo, wanted) : List.of());
+            }
+            assertThat(forgotten).isBetween(1, 5000);
+        });
+    }
+
+    private static List<KeyChangeEvent> between(
+            List<KeyChangeEvent> list, long after, long upTo, Predicate<Bytes> wanted) {
+        int from = list.size();
+        while (from > 0 && list.get(from - 1).revision() > after) {
+            from--;
+        }
+        return list.subList(from, list.size()).stream()
+                .filter(change -> change.revision() <= upTo && wanted.test(change.key()))
+                .toList();
+    }
+
+    /** A few commands, with revisions of the system space between them. */
+    private static void append(WatchBuffer history, List<KeyChangeEvent> list, Random random, long nanos) {
+        List<AppliedKeyChange> steps = new ArrayList<>();
+        long revision = history.newest();
+        for (int commands = random.nextInt(3); commands > 0; commands--) {
+            int size = 1 + random.nextInt(4);
+            long bookmark = revision + size;
+            for (int i = 0; i < size; i++) {
+                Bytes key = bytes(random, 1 + random.nextInt(random.nextInt(500) == 0 ? 64 << 10 : 30));
+                int length = random.nextInt(300) == 0 ? (64 << 10) - 1 + random.nextInt(3) : random.nextInt(300);
+                Bytes value = random.nextInt(5) == 0 ? null : bytes(random, length);
+                KeyChangeKind kind = value == null
+                        ? KeyChangeKind.DELETE
+                        : length > 64 << 10 ? KeyChangeKind.OMITTED : KeyChangeKind.PUT;
+                long previous = random.nextInt(1000);
+                steps.add(new AppliedKeyChange(++revision, previous, i == 0, key, value, null));
+                list.add(new KeyChangeEvent(
+                        revision,
+                        previous,
+                        bookmark,
+                        nanos,
+                        kind,
+                        key,
+                        kind == KeyChangeKind.PUT ? value : Bytes.EMPTY));
+            }
+            revision += random.nextInt(2);
+        }
+        history.append(new AppliedChanges(history.newest(), steps), revision, nanos);
+    }
+
+    private static Bytes bytes(Random random, int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return Bytes.wrap(bytes);
+    }
+
+    @Test
+    void shouldUseNearlyAllOfItsMemory() {
+        WatchBuffer history = new WatchBuffer(16 << 20, 0);
+        for (int i = 0; i < 100_000; i++) {
+            put(history, 300);
+        }
+        assertThat(history.newest() - history.oldest()).isBetween(47_000L, 50_000L);
+    }
+
+    @Test
+    void shouldTellAReaderThatWasOvertakenWhileItRead() {
+        WatchBuffer history = new WatchBuffer(BYTES, 0);
+        put(history, 1000);
+        put(history, 1000);
+        List<Long> seen = new ArrayList<>();
+
+        boolean whole = history.read(0, 2, key -> true, change -> {
+            while (history.oldest() == 0) {
+                put(history, 1000);
+            }
+            return seen.add(change.revision());
+        });
+
+        assertThat(whole).isFalse();
+        assertThat(seen).containsExactly(1L);
+    }
+
+    @Test
+    void shouldNeverShowBytesThatAreBeingOverwritten() {
+        WatchBuffer history = new WatchBuffer(BYTES, 0);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 300_000; i++) {
+                put(history, 3000);
+            }
+        });
+        while (!writer.isDone()) {
+            long after = history.oldest();
+            long[] expected = {after};
+            history.read(after, Math.min(after + 3, history.newest()), key -> true, change -> {
+                assertThat(change.revision()).isEqualTo(++expected[0]);
+                assertThat(change.value()).isEqualTo(filled(change.revision(), 3000));
+                return true;
+            });
+        }
+        writer.join();
+    }
+
+    private static void put(WatchBuffer history, int valueBytes) {
+        long revision = history.newest() + 1;
+        AppliedKeyChange step =
+                new AppliedKeyChange(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
+        history.append(new AppliedChanges(revision - 1, List.of(step)), revision, 0);
+    }
+
+    private static Bytes filled(long revision, int length) {
+        byte[] bytes = new byte[length];
+        Arrays.fill(bytes, (byte) revision);
+        return Bytes.wrap(bytes);
+    }
+}

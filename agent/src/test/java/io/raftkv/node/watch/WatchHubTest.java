@@ -1,0 +1,434 @@
+package io.raftkv.node.watch;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ApiException;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.campaign.Campaign;
+import io.raftkv.command.Bytes;
+import io.raftkv.command.Command;
+import io.raftkv.command.Condition;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.Mutation;
+import io.raftkv.node.watch.SteppedWatches.Client;
+import io.raftkv.statemachine.KeyChange;
+import io.raftkv.statemachine.KeyRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What watchers are told, and when, in simulated time. */
+final class WatchHubTest {
+    private static final ApiException NO_LEADER = new ApiException(ErrorCode.NO_LEADER, "none");
+
+    private final SteppedWatches node = new SteppedWatches();
+
+    @Test
+    void shouldTellEachWatcherExactlyWhatAScanOfTheLogShows() {
+        Campaign.of("watchers against a scan", 10, 1000).forEachSeed(seed -> new Trial(seed).run());
+    }
+
+    /** Writers, snapshots and epochs beside watchers of all kinds of ranges that come, stall and go. */
+    private static final class Trial {
+        private final SteppedWatches node = new SteppedWatches();
+        private final Random random;
+        private final List<Watched> all = new ArrayList<>();
+        /** Revisions of changes whose command goes on. */
+        private final Set<Long> amid = new HashSet<>();
+
+        private record Watched(Client client, KeyRange range, long after, boolean initial) {}
+
+        Trial(long seed) {
+            random = new Random(seed);
+        }
+
+        void run() {
+            for (int step = 0; step < 1500; step++) {
+                step();
+            }
+            all.forEach(watched -> watched.client().resume());
+            node.pass(ofSeconds(16));
+            all.forEach(this::judge);
+            assertThat(all).anyMatch(watched -> watched.client().ending != null);
+            assertThat(all.stream()
+                            .flatMap(watched -> watched.client().got.stream().skip(1)))
+                    .anyMatch(WatchResponse::reset);
+        }
+
+        private void step() {
+            int kind = random.nextInt(1000);
+            if (kind < 400) {
+                write(false);
+            } else if (kind < 402) {
+                write(true);
+            } else if (kind < 404) {
+                node.apply(new Command.OpenEpoch(node.state.header().epoch() + 1));
+            } else if (kind < 430) {
+                node.apply(new Command.Write(KeyNamespace.SYSTEM, List.of(), List.of(new Mutation.Put(key(), key()))));
+            } else if (kind < 490) {
+                open();
+            } else if (kind < 650 && !all.isEmpty()) {
+                Client client = all.get(random.nextInt(all.size())).client();
+                client.resume();
+                client.stalled = random.nextInt(3) == 0;
+            } else {
+                node.watches.turn();
+            }
+        }
+
+        private void write(boolean asSnapshot) {
+            List<Mutation> mutations = new ArrayList<>();
+            for (int i = random.nextInt(10) == 0 ? random.nextInt(30) : 0; i >= 0; i--) {
+                Bytes value = Bytes.wrap(new byte[random.nextInt(4) == 0 ? random.nextInt(40_000) : 10]);
+                mutations.add(random.nextInt(4) == 0 ? new Mutation.Delete(key()) : new Mutation.Put(key(), value));
+            }
+            List<Condition> conditions = random.nextInt(5) == 0 ? List.of(new Condition.Exists(key())) : List.of();
+            Command write = new Command.Write(KeyNamespace.DATA, conditions, mutations);
+            long before = node.revision();
+            if (asSnapshot) {
+                node.install(write);
+            } else {
+                node.apply(write);
+            }
+            for (long revision = before + 1; revision < node.revision(); revision++) {
+                amid.add(revision);
+            }
+        }
+
+        private Bytes key() {
+            byte[] key = new byte[1 + random.nextInt(3)];
+            for (int i = 0; i < key.length; i++) {
+                key[i] = (byte) (random.nextInt(3) - 1);
+            }
+            return Bytes.wrap(key);
+        }
+
+        private void open() {
+            Bytes one = key();
+            Bytes other = key();
+            KeyRange range = switch (random.nextInt(5)) {
+                case 0 -> KeyRange.ALL;
+                case 1 -> KeyRange.only(one);
+                case 2 -> KeyRange.prefix(one);
+                default -> new KeyRange(one, one.compareTo(other) < 0 ? other : null);
+            };
+            long after = Math.max(0, node.revision() - random.nextInt(60));
+            boolean initial = random.nextBoolean();
+            all.add(new Watched(
+                    node.open(range, Optional.of(after), initial, Optional.empty()), range, after, initial));
+        }
+
+        private void judge(Watched watched) {
+            Client client = watched.client();
+            long bookmark = watched.after();
+            boolean reset = false;
+            List<String> pending = new ArrayList<>();
+            for (WatchResponse news : client.got) {
+                if (news.reset()) {
+                    assertThat(watched.initial()).isTrue();
+                    reset = true;
+                    pending.clear();
+                }
+                news.changes().forEach(change -> pending.add(words(change)));
+                if (news.bookmark().isPresent()) {
+                    long next = news.bookmark().get();
+                    assertThat(next).isGreaterThanOrEqualTo(bookmark);
+                    assertThat(amid.contains(next))
+                            .as("a bookmark within a command")
+                            .isFalse();
+                    assertThat(pending)
+                            .isEqualTo(
+                                    reset ? content(watched.range(), next) : changes(watched.range(), bookmark, next));
+                    bookmark = next;
+                    reset = false;
+                    pending.clear();
+                }
+            }
+            if (client.ending == null) {
+                assertThat(bookmark).isEqualTo(node.revision());
+            } else {
+                assertThat(client.ending.code()).isEqualTo(ErrorCode.COMPACTED);
+                assertThat(watched.initial()).isFalse();
+            }
+        }
+
+        private List<String> changes(KeyRange range, long after, long upTo) {
+            return node.log.stream()
+                    .filter(change ->
+                            change.revision() > after && change.revision() <= upTo && range.contains(change.key()))
+                    .map(change -> words(
+                            change,
+                            change.before() == null ? 0 : change.before().revision()))
+                    .toList();
+        }
+
+        private List<String> content(KeyRange range, long upTo) {
+            SortedMap<Bytes, KeyChange> last = new TreeMap<>();
+            node.log.stream()
+                    .filter(change -> change.revision() <= upTo && range.contains(change.key()))
+                    .forEach(change -> last.put(change.key(), change));
+            return last.values().stream()
+                    .filter(change -> change.after() != null)
+                    .map(change -> words(change, 0))
+                    .toList();
+        }
+
+        private static String words(KeyChange change, long previous) {
+            int length = change.after() == null ? -1 : change.after().value().length();
+            return Arrays.toString(change.key().unsafeArray()) + change.revision() + "<" + previous + "=" + length;
+        }
+
+        private static String words(KeyChangeEvent change) {
+            int length =
+                    change.kind() == KeyChangeKind.DELETE ? -1 : change.value().length();
+            return Arrays.toString(change.key().unsafeArray()) + change.revision() + "<" + change.previous() + "="
+                    + length;
+        }
+    }
+
+    @Test
+    void shouldMissNothingOfABatchThatManyRangesShare() {
+        List<Client> clients = IntStream.range(0, 200)
+                .mapToObj(i -> new KeyRange(Bytes.utf8("a" + i), null))
+                .map(range -> node.open(range, Optional.empty(), false, Optional.empty()))
+                .toList();
+        node.settle();
+        List<String> keys = IntStream.range(0, 600).mapToObj(i -> "k" + i).toList();
+
+        node.apply(new Command.Write(
+                KeyNamespace.DATA,
+                List.of(),
+                keys.stream()
+                        .<Mutation>map(key -> new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY))
+                        .toList()));
+        node.settle();
+
+        assertThat(clients).allMatch(client -> client.keys().equals(keys));
+    }
+
+    @Test
+    void shouldKeepAWatcherOfQuietKeysWhileTheHistoryTurnsOver() {
+        Client quiet = node.stream("quiet/");
+        for (int i = 0; i < 100; i++) {
+            node.put("busy", 30_000);
+        }
+        node.put("quiet/a", 1);
+
+        assertThat(quiet.keys()).containsExactly("quiet/a");
+    }
+
+    @Test
+    void shouldBeginOnlyAfterARoundAndWithWhatThatRoundBrought() {
+        node.confirming = false;
+        Client client = node.stream("");
+        node.put("acknowledged elsewhere before", 1);
+        assertThat(client.got).isEmpty();
+
+        node.rounds.get(0).complete(1L);
+        node.settle();
+
+        assertThat(client.got).containsExactly(new WatchResponse(false, List.of(), Optional.of(1L)));
+    }
+
+    @Test
+    void shouldSendABookmarkEveryFifteenSecondsButOnlyAfterARoundThatBeganThen() {
+        Client client = node.stream("a");
+        node.pass(ofSeconds(14));
+        failRoundsFor(ofSeconds(2));
+        node.pass(ofSeconds(1));
+        node.put("b", 1);
+        assertThat(client.got).hasSize(1);
+
+        node.confirming = true;
+        node.rounds.forEach(round -> round.complete(1L));
+        node.settle();
+        assertThat(client.got).hasSize(2).last().isEqualTo(new WatchResponse(false, List.of(), Optional.of(1L)));
+
+        node.pass(ofSeconds(31));
+        assertThat(client.got).hasSize(4);
+    }
+
+    @Test
+    void shouldOutlastAnElectionButNotTenSecondsWithoutALeader() {
+        Client client = node.stream("");
+        failRoundsFor(ofSeconds(9));
+        node.confirming = true;
+        node.pass(ofSeconds(1));
+        failRoundsFor(ofSeconds(9));
+        assertThat(client.ending).isNull();
+
+        failRoundsFor(ofSeconds(2));
+
+        assertThat(client.ending.code()).isEqualTo(ErrorCode.NO_LEADER);
+    }
+
+    private void failRoundsFor(Duration time) {
+        node.confirming = false;
+        for (int i = 0; i < time.toMillis() / 100; i++) {
+            node.pass(ofMillis(100));
+            node.rounds.forEach(round -> round.completeExceptionally(NO_LEADER));
+        }
+    }
+
+    @Test
+    void shouldShowNothingThatFollowsARevocation() {
+        Client woken = node.stream("a");
+        Client idle = node.stream("b");
+        woken.allowed = false;
+        idle.allowed = false;
+
+        node.put("a", 1);
+        node.pass(ofMillis(100));
+
+        assertThat(woken.keys()).isEmpty();
+        assertThat(List.of(woken, idle)).allMatch(client -> client.ending.code() == ErrorCode.UNAUTHENTICATED);
+    }
+
+    @Test
+    void shouldSpreadTheEndsOfADrainOverTwoSecondsAndEndAtOnceWhenFenced() {
+        List<Client> clients =
+                IntStream.range(0, 200).mapToObj(i -> node.stream("")).toList();
+        node.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
+        node.pass(ofSeconds(1));
+        assertThat(clients).filteredOn(client -> client.ending != null).hasSize(100);
+        node.pass(ofSeconds(1));
+        assertThat(clients).allMatch(client -> client.ending.code() == ErrorCode.DRAINING);
+
+        node.refusal = Optional.empty();
+        clients = IntStream.range(0, 200).mapToObj(i -> node.stream("")).toList();
+        node.refusal = Optional.of(new ApiException(ErrorCode.SUPERSEDED, "fenced"));
+        node.pass(ofMillis(100));
+        assertThat(clients).allMatch(client -> client.ending.code() == ErrorCode.SUPERSEDED);
+    }
+
+    @Test
+    void shouldDisconnectAClientThatTakesNoWriteForTwentySeconds() {
+        Client slow = node.stream("");
+        Client quick = node.stream("");
+        slow.stalled = true;
+        node.put("a", 1);
+        node.put("b", 1);
+        assertThat(quick.keys()).containsExactly("a", "b");
+
+        node.pass(ofSeconds(19));
+        assertThat(slow.disconnected).isFalse();
+        node.pass(ofSeconds(1));
+        assertThat(slow.disconnected).isTrue();
+        assertThat(quick.disconnected).isFalse();
+    }
+
+    @Test
+    void shouldBoundWhatStalledClientsHoldAndDropThemSoonWhenOthersNeedIt() {
+        List<Client> slow =
+                IntStream.range(0, 100).mapToObj(i -> node.stream("large")).toList();
+        Client quick = node.stream("small");
+        slow.forEach(client -> client.stalled = true);
+
+        node.put("large", 60_000);
+        assertThat(slow).filteredOn(client -> !client.keys().isEmpty()).hasSize((int)
+                (SteppedWatches.HELD_BYTES / 60_000 + 1));
+        slow.stream().filter(client -> client.keys().isEmpty()).forEach(Client::resume);
+        node.put("small", 1);
+        node.pass(ofSeconds(1));
+
+        assertThat(quick.keys()).containsExactly("small");
+        assertThat(slow).allMatch(client -> client.keys().size() == 1 && client.disconnected == client.stalled);
+    }
+
+    @Test
+    void shouldReadAndEncodeOnceForAllWhoWantTheSame() {
+        node.put("a", 1);
+        List<Client> clients = IntStream.range(0, 100)
+                .mapToObj(i -> node.open(KeyRange.ALL, Optional.empty(), true, Optional.empty()))
+                .toList();
+        node.settle();
+        node.put("b", 1);
+
+        assertThat(clients).allMatch(client -> client.keys().equals(List.of("a", "b")));
+        assertThat(node.readings).isEqualTo(1);
+        assertThat(node.encodings()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldGiveALongPollALargeCommandWhole() {
+        List<Mutation> large = IntStream.range(0, 4)
+                .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.wrap(new byte[40_000])))
+                .toList();
+        node.apply(new Command.Write(KeyNamespace.DATA, List.of(), large));
+        node.put("later", 1);
+
+        Client poll = node.open(KeyRange.ALL, Optional.of(0L), false, Optional.of(ofSeconds(1)));
+        node.settle();
+
+        assertThat(poll.got.get(0).changes()).hasSize(4);
+        assertThat(poll.got.get(0).bookmark()).contains(4L);
+    }
+
+    @Test
+    void shouldAskNothingWhileNobodyWatchesOrThisNodeLeads() {
+        node.leads = false;
+        node.stream("").subscription.close();
+        node.settle();
+        node.watches.appended(5);
+        node.pass(ofSeconds(60));
+        assertThat(node.roundsAsked).isEqualTo(1);
+
+        node.leads = true;
+        node.stream("");
+        node.watches.appended(6);
+        node.pass(ofMillis(50));
+        assertThat(node.roundsAsked).isEqualTo(2);
+    }
+
+    @Test
+    void shouldAskAgainBesideARoundThatHangsButNotWithoutEnd() {
+        node.leads = false;
+        node.stream("");
+        node.confirming = false;
+        node.watches.appended(1);
+        node.settle();
+        node.pass(ofMillis(1));
+        assertThat(node.rounds).hasSize(2);
+
+        node.pass(ofMillis(900));
+        assertThat(node.rounds).hasSize(8);
+    }
+
+    @Test
+    void shouldAskAtOnceForALoneEntryAndAfterASilenceWhereEntriesFollowEachOther() {
+        node.leads = false;
+        node.stream("");
+        node.watches.appended(1);
+        node.watches.turn();
+        assertThat(node.roundsAsked).isEqualTo(2);
+
+        for (int index = 2; index < 50; index++) {
+            node.watches.appended(index);
+            node.put("the entry before", 1);
+            node.pass(ofMillis(1));
+        }
+        assertThat(node.roundsAsked).isEqualTo(2);
+        node.pass(ofMillis(1));
+        assertThat(node.roundsAsked).isEqualTo(3);
+
+        for (int millis = 0; millis < 500; millis++) {
+            node.pass(ofMillis(1));
+        }
+        assertThat(node.roundsAsked).as("for an entry that is not committed").isBetween(5, 20);
+        node.put("the last entry", 1);
+        int asked = node.roundsAsked;
+        node.pass(ofMillis(300));
+        assertThat(node.roundsAsked).isEqualTo(asked);
+    }
+}

@@ -1,0 +1,56 @@
+package io.raftkv.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.OfflineException;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.LocalDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A directory that is made appears whole, whatever else is made under its name. */
+class StagedDirectoryTest {
+    @TempDir
+    Path home;
+
+    private final Disk disk = new LocalDisk();
+
+    @Test
+    void shouldRefuseToMakeWhatAnotherRunIsMaking() throws Exception {
+        Path target = home.resolve("restored");
+        StagedDirectory.of(disk, target).fill(made -> {
+            Files.writeString(made.resolve("first"), "1");
+            assertThatThrownBy(() -> StagedDirectory.of(disk, target).fill(other -> {}))
+                    .isInstanceOf(OfflineException.class)
+                    .hasMessageContaining("is already creating");
+            Files.writeString(made.resolve("second"), "2");
+        });
+        assertThat(disk.list(target)).containsExactly(target.resolve("first"), target.resolve("second"));
+        assertThat(disk.list(home)).containsExactly(target);
+    }
+
+    @Test
+    void shouldNotTakeSomebodysFilesForItsOwnLeftovers() throws Exception {
+        Path archive = home.resolve("restored.part/backup.tar.gz");
+        Files.createDirectories(archive.getParent());
+        Files.writeString(archive, "the only one");
+
+        assertThatThrownBy(
+                        () -> StagedDirectory.of(disk, home.resolve("restored")).fill(made -> {}))
+                .isInstanceOf(OfflineException.class)
+                .hasMessageContaining("it contains backup.tar.gz");
+        assertThat(archive).hasContent("the only one");
+    }
+
+    @Test
+    void shouldLeaveNothingOfWhatFailed() throws Exception {
+        Path target = home.resolve("restored");
+        StagedDirectory directory = StagedDirectory.of(disk, target);
+        assertThatThrownBy(() -> directory.fill(made -> Files.delete(made.resolve("missing"))))
+                .hasMessageContaining("missing");
+        assertThat(disk.list(home)).isEmpty();
+    }
+}

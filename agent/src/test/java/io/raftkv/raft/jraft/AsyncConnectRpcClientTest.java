@@ -1,0 +1,116 @@
+package io.raftkv.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.raftkv.raft.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The engine holds its locks while it asks for connections, so a host that says nothing must not hold it up. */
+final class AsyncConnectRpcClientTest {
+    private static final int SILENCE_MILLIS = 200;
+    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private final List<Socket> queue = new ArrayList<>();
+    private final ExecutorService engine = Executors.newCachedThreadPool();
+    private ServerSocket silent;
+    private AsyncConnectRpcClient client;
+
+    /** A port that takes no connection and refuses none, like a host that is gone: the queue of its server is full. */
+    @BeforeEach
+    void open() throws IOException {
+        silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        boolean full = false;
+        while (!full) {
+            Socket waiting = new Socket();
+            queue.add(waiting);
+            try {
+                waiting.connect(new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort()), SILENCE_MILLIS);
+            } catch (SocketTimeoutException nobodyAnswers) {
+                full = true;
+            }
+        }
+        client = (AsyncConnectRpcClient) new PeerConnections().createRpcClient(null);
+        client.init(new RpcOptions());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        client.shutdown();
+        engine.shutdownNow();
+        for (Socket waiting : queue) {
+            waiting.close();
+        }
+        silent.close();
+    }
+
+    @Test
+    void shouldLetNobodyWaitForAHostThatSaysNothing() throws Exception {
+        Endpoint host = new Endpoint(silent.getInetAddress().getHostAddress(), silent.getLocalPort());
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+        Future<?> sent = engine.submit(() -> {
+            client.invokeAsync(host, TimeoutNowRequest.getDefaultInstance(), null, told(failure), DAY_MILLIS);
+            return null;
+        });
+        sent.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+        assertThat(failure).as("the host is still being dialled").isNotDone();
+
+        Future<Boolean> other = engine.submit(() -> client.checkConnection(host, true));
+        assertThat(other.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
+        assertThatThrownBy(() -> client.invokeSync(host, AsyncConnectRpcClient.greeting(), SILENCE_MILLIS))
+                .isInstanceOf(RemotingException.class);
+        assertThat(failure).as("all that did not wait for the first one").isNotDone();
+
+        assertThat(Await.result(failure)).as("it ends long before its day").isNotNull();
+    }
+
+    @Test
+    void shouldSayAtOnceThatAPortRefuses() throws Exception {
+        silent.close();
+        Endpoint host = new Endpoint(silent.getInetAddress().getHostAddress(), silent.getLocalPort());
+
+        Future<Object> greeting =
+                engine.submit(() -> client.invokeSync(host, AsyncConnectRpcClient.greeting(), DAY_MILLIS));
+
+        assertThatThrownBy(() -> greeting.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS))
+                .isInstanceOf(ExecutionException.class)
+                .hasCauseInstanceOf(RemotingException.class);
+    }
+
+    private static InvokeCallback told(CompletableFuture<Throwable> failure) {
+        return new InvokeCallback() {
+            @Override
+            public void complete(Object result, Throwable reason) {
+                failure.complete(reason);
+            }
+
+            @Override
+            public Executor executor() {
+                return Runnable::run;
+            }
+        };
+    }
+}

@@ -1,0 +1,87 @@
+package io.raftkv.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.error.RaftError;
+import io.raftkv.raft.OutcomeUnknownException;
+import io.raftkv.raft.ProposalRejectedException;
+import io.raftkv.raft.ProposalRejectionReason;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The texts are those of SOFAJRaft 1.4.1: {@code NodeImpl.executeApplyingTasks} and {@code ClosureQueueImpl.clear}. */
+final class JraftErrorMapperTest {
+    @Test
+    void shouldCallARefusalBeforeProposingHarmless() {
+        assertThat(reason(RaftError.EPERM, "Is not leader.")).isEqualTo(ProposalRejectionReason.NOT_LEADER);
+        assertThat(reason(RaftError.EBUSY, "Is transferring leadership."))
+                .isEqualTo(ProposalRejectionReason.NOT_LEADER);
+        assertThat(reason(RaftError.EBUSY, "Node is busy, has too many tasks"))
+                .isEqualTo(ProposalRejectionReason.OVERLOADED);
+        assertThat(reason(RaftError.ENODESHUTDOWN, "Node is shutting down."))
+                .isEqualTo(ProposalRejectionReason.STOPPED);
+    }
+
+    @Test
+    void shouldCallALostLeadershipUnknown() {
+        assertThat(JraftErrorMapper.ofProposal(new Status(RaftError.EPERM, "Leader stepped down")))
+                .isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = RaftError.class,
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"EPERM", "EBUSY", "ENODESHUTDOWN"})
+    void shouldCallEverythingElseUnknown(RaftError error) {
+        assertThat(JraftErrorMapper.ofProposal(new Status(error, "whatever")))
+                .isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    /** The second is how the engine says that too few members answered the leader's heartbeats. */
+    @Test
+    void shouldNotTakeALateAnswerToAReadForAMissingLeader() {
+        assertThat(JraftErrorMapper.ofRead(new Status(RaftError.ETIMEDOUT, "RPC exception")))
+                .isInstanceOf(TimeoutException.class);
+        assertThat(JraftErrorMapper.ofRead(
+                        new Status(-1, "Fail to run ReadIndex task, maybe the leader stepped down.")))
+                .isInstanceOf(TimeoutException.class);
+        assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EPERM, "No leader at term 3.")))
+                .isInstanceOf(ProposalRejectedException.class);
+    }
+
+    @Test
+    void shouldWaitWithReadsForALeaderThatIsNewOrHandsOver() {
+        String fresh = "ReadIndex request rejected because leader has not committed any log entry at its term";
+        assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EAGAIN, fresh))).isInstanceOf(TimeoutException.class);
+        assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EBUSY, "Is transferring leadership.")))
+                .isInstanceOf(TimeoutException.class);
+        assertThat(JraftErrorMapper.ofRead(
+                        new Status(RaftError.EBUSY, "Node is busy, has too many read-index requests")))
+                .isInstanceOf(ProposalRejectedException.class);
+    }
+
+    private static ProposalRejectionReason reason(RaftError error, String text) {
+        return ((ProposalRejectedException) JraftErrorMapper.ofProposal(new Status(error, text))).reason();
+    }
+
+    /** The engine has no codes of its own for these: an upgrade that words it otherwise must fail here. */
+    @Test
+    void shouldKnowTheWordsOfThisVersionOfTheEngine() throws IOException {
+        assertThat(constants("closure/ClosureQueueImpl")).contains("Leader stepped down");
+        assertThat(constants("core/NodeImpl")).contains("Is transferring leadership.");
+    }
+
+    private static String constants(String name) throws IOException {
+        try (InputStream in = NodeImpl.class.getResourceAsStream("/com/alipay/sofa/jraft/" + name + ".class")) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+}

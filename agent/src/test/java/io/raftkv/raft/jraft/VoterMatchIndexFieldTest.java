@@ -1,0 +1,47 @@
+package io.raftkv.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+final class VoterMatchIndexFieldTest {
+    private static final RequestVoteRequest REQUEST = RequestVoteRequest.newBuilder()
+            .setGroupId("group")
+            .setServerId("127.0.0.1:7001")
+            .setPeerId("127.0.0.1:7002")
+            .setTerm(4)
+            .setLastLogTerm(3)
+            .setLastLogIndex(20)
+            .setPreVote(false)
+            .build();
+
+    @Test
+    void shouldArriveAtTheVoter() throws InvalidProtocolBufferException {
+        byte[] sent = VoterMatchIndexField.with(12, REQUEST).toByteArray();
+
+        assertThat(VoterMatchIndexField.toldIn(RequestVoteRequest.parseFrom(sent)))
+                .isEqualTo(12);
+        assertThat(VoterMatchIndexField.toldIn(REQUEST)).isZero();
+    }
+
+    @Test
+    void shouldCostTheVoteOfAMemberWhoseLogIsShorterThanItWas() {
+        VoteRequestProcessor voter = new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong());
+
+        RequestVoteResponse answer =
+                (RequestVoteResponse) voter.processRequest0(null, VoterMatchIndexField.with(12, REQUEST), null);
+
+        assertThat(answer.getGranted()).isFalse();
+        assertThat(answer.getTerm()).isEqualTo(4);
+        RequestVoteRequest before = REQUEST.toBuilder().setPreVote(true).build();
+        assertThat(((RequestVoteResponse) voter.processRequest0(null, VoterMatchIndexField.with(12, before), null))
+                        .getTerm())
+                .as("the candidate's own term")
+                .isEqualTo(3);
+    }
+}

@@ -1,0 +1,126 @@
+package io.raftkv.statemachine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.command.Bytes;
+import io.raftkv.command.ClockReading;
+import io.raftkv.command.Command;
+import io.raftkv.command.CommandGroup;
+import io.raftkv.command.CommandResult;
+import io.raftkv.command.Condition.RevisionIs;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.command.KeyNamespace;
+import io.raftkv.command.LogPosition;
+import io.raftkv.command.Mutation;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What the state machine makes of commands that were decided before their entry had its place in the log. */
+final class TtlCommandsTest {
+    private static final long TERM = 5;
+    private static final Bytes KEY = Bytes.utf8("a");
+
+    private final MemoryKeySpace state = new MemoryKeySpace();
+    private final KvStateMachine machine = new KvStateMachine(state);
+    private AppliedChanges trail;
+
+    @Test
+    void shouldCountFromTheHighestReadingOfTheEntrysOwnTerm() {
+        apply(new ClockReading(TERM, 7000), Command.Expire.TICK);
+
+        apply(new ClockReading(TERM, 6000), put(KEY, new ExpiryPolicy.Ttl(1000)));
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.at(8000));
+        apply(new ClockReading(TERM - 1, 9000), put(KEY, new ExpiryPolicy.Ttl(1000)));
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.at(8000));
+    }
+
+    @Test
+    void shouldExpireOnlyTheRevisionThatWasFoundAndOnlyWhenItIsDue() {
+        at(0, put(KEY, new ExpiryPolicy.Ttl(1000)));
+        Command first = new Command.Expire(List.of(new RevisionIs(KEY, 1)));
+
+        assertThat(at(999, first)).isEqualTo(new CommandResult.Expired(0));
+        at(999, put(KEY, new ExpiryPolicy.Ttl(1)));
+        assertThat(at(1000, first)).isEqualTo(new CommandResult.Expired(0));
+        assertThat(at(1000, new Command.Expire(List.of(new RevisionIs(KEY, 2)))))
+                .isEqualTo(new CommandResult.Expired(1));
+
+        assertThat(trail.steps()).containsExactly(new AppliedKeyChange(3, 2, true, KEY, null, ExpiryCause.EXPIRED));
+    }
+
+    @Test
+    void shouldNotEndASessionThatTheLeaderOfAnotherTermFoundDue() {
+        long id = open();
+
+        assertThat(at(0, new Command.EndSession(id, TERM - 1))).isEqualTo(new CommandResult.SessionGone(id));
+        assertThat(at(0, new Command.EndSession(id, TERM))).isEqualTo(new CommandResult.SessionEnded(true));
+    }
+
+    @Test
+    void shouldEndAThousandKeysInOneCommandAndTakeNoMoreAfterwards() {
+        long id = open();
+        IntStream.rangeClosed(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
+
+        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(false));
+
+        assertThat(trail.steps())
+                .hasSize(1000)
+                .filteredOn(AppliedKeyChange::first)
+                .hasSize(1);
+        assertThat(at(0, put(KEY, new ExpiryPolicy.Session(id)))).isEqualTo(new CommandResult.SessionGone(id));
+        assertThat(at(0, new Command.EndSession(id, 0))).isEqualTo(new CommandResult.SessionEnded(true));
+        assertThat(state.header().keyCount()).isZero();
+    }
+
+    @Test
+    void shouldLeaveAKeyThatAnotherSessionHasTakenOver() {
+        long first = open();
+        long second = open();
+        at(0, put(KEY, new ExpiryPolicy.Session(first)));
+        at(0, put(KEY, new ExpiryPolicy.Session(second)));
+
+        at(0, new Command.EndSession(first, 0));
+
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.with(second));
+    }
+
+    @Test
+    void shouldStoreEndsAndSessionsByteForByte() {
+        StoredValue value = new StoredValue(12, Bytes.utf8("v"), KeyExpiry.with(58));
+        SessionRecord session = new SessionRecord(10_000, Bytes.utf8("w"), Bytes.utf8("op"), Bytes.EMPTY);
+
+        assertThat(hex(value.encode())).isEqualTo("800000000000000c" + "02" + "000000000000003a" + "76");
+        assertThat(StoredValue.decode(value.encode())).isEqualTo(value);
+        assertThat(hex(KeyExpiry.at(258).entry(KEY).unsafeArray())).isEqualTo("6475652f" + "0000000000000102" + "61");
+        assertThat(hex(KeyExpiry.with(58).entry(KEY).unsafeArray())).isEqualTo("6f662f" + "000000000000003a" + "61");
+        assertThat(SessionRecord.key(58).toUtf8()).isEqualTo("session/000000000000003a");
+        assertThat(hex(session.encode().unsafeArray()))
+                .isEqualTo("0000000000002710" + "0000000177" + "000000026f70" + "00000000");
+    }
+
+    private static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private long open() {
+        return ((CommandResult.SessionOpened) at(0, new Command.OpenSession(1000, Bytes.EMPTY, Bytes.EMPTY))).id();
+    }
+
+    private static Command put(Bytes key, ExpiryPolicy lifetime) {
+        return new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key, Bytes.EMPTY, lifetime)));
+    }
+
+    private CommandResult at(long clockMillis, Command command) {
+        return apply(new ClockReading(TERM, clockMillis), command);
+    }
+
+    private CommandResult apply(ClockReading clock, Command command) {
+        LogPosition next = new LogPosition(TERM, state.header().applied().index() + 1);
+        ApplyResult run =
+                machine.apply(List.of(new CommittedEntry(next, new CommandGroup(0, clock, List.of(command)))));
+        trail = run.trail();
+        return run.results().get(0).get(0);
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftkv.tls;
+
+import static io.raftkv.tls.TestAuthority.MEMBER;
+import static io.raftkv.tls.TestAuthority.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.CertificateParsingException;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CertificateReloaderTest {
+    private final TestAuthority authority = TestAuthority.named("ours");
+    private final IssuedCertificate first = authority.member();
+
+    @TempDir
+    Path directory;
+
+    private Path node;
+    private Path ca;
+
+    @BeforeEach
+    void write() throws IOException {
+        node = put(directory.resolve("node.pem"), first.pem());
+        ca = put(directory.resolve("ca.pem"), authority.pem());
+    }
+
+    @Test
+    void shouldKeepWhatWorksAndSayWhyUntilTheFilesAreRight() throws IOException {
+        CertificateReloader files = new CertificateReloader(
+                PortTlsFiles.ofMembers(node, node, ca, Optional.of(new PeerName(MEMBER, "127.0.0.1"))));
+        IssuedCertificate next = authority.member();
+
+        assertRefused(files, new IssuedCertificate(next.certificate(), first.key()).pem(), "does not belong to");
+        assertRefused(files, next.pem().substring(0, next.pem().length() / 2), "is not complete");
+        assertRefused(files, "", "contains no PEM certificate");
+        assertRefused(files, authority.member(-2, -1).pem(), "expired at");
+        assertRefused(files, authority.member(1, 2).pem(), "is not valid until");
+        assertRefused(files, TestAuthority.named("theirs").member().pem(), "is not signed by any CA");
+        assertRefused(files, authority.server("127.0.0.1").pem(), "lacks the name member.raftkv");
+        assertRefused(files, authority.server(MEMBER).pem(), "lacks the name 127.0.0.1");
+        Files.delete(node);
+        lookTwice(files);
+        assertThat(files.problem()).contains(node + ": no such file or directory");
+
+        put(node, next.pem());
+        lookTwice(files);
+        assertThat(files.problem()).isEmpty();
+        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+    }
+
+    @Test
+    void shouldNotComplainOfAKeyThatFollowsItsCertificate() throws IOException {
+        Path key = put(directory.resolve("node.key"), PemFiles.text(first.key()));
+        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, key, Optional.empty()));
+        IssuedCertificate next = authority.member();
+
+        put(node, PemFiles.text(next.certificate()));
+        files.look();
+        assertThat(files.problem()).isEmpty();
+        put(key, PemFiles.text(next.key()));
+        lookTwice(files);
+
+        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+    }
+
+    @Test
+    void shouldFollowADirectoryWhoseLinkIsExchanged() throws IOException {
+        Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("."));
+        Path link = Files.createSymbolicLink(directory.resolve("tls.pem"), Path.of("..data/node.pem"));
+        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(link, link, Optional.empty()));
+        IssuedCertificate next = authority.member();
+        put(Files.createDirectory(directory.resolve("..2")).resolve("node.pem"), next.pem());
+
+        Files.move(
+                Files.createSymbolicLink(directory.resolve("..new"), Path.of("..2")),
+                data,
+                StandardCopyOption.ATOMIC_MOVE);
+        lookTwice(files);
+
+        assertThat(files.current().certificate()).isEqualTo(next.certificate());
+    }
+
+    @Test
+    void shouldTakeAnotherAuthorityButNeitherHalfOfOneNorTheLossOfItsOwn() throws IOException {
+        CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, node, Optional.of(ca)));
+        String other = TestAuthority.named("next").pem();
+
+        put(ca, authority.pem() + other.substring(0, 100));
+        lookTwice(files);
+        assertThat(files.problem().orElseThrow()).contains("ca.pem is not complete");
+        put(ca, other);
+        lookTwice(files);
+        assertThat(files.problem().orElseThrow()).contains("is not signed by any CA");
+        put(ca, authority.pem() + other);
+        lookTwice(files);
+
+        assertThat(files.current().authorities()).hasSize(2);
+    }
+
+    @Test
+    void shouldKnowAMemberByAnAlternativeNameOnly() throws CertificateParsingException {
+        PeerName exact = new PeerName(MEMBER, "");
+        PeerName any = new PeerName("*.db.corp", "");
+
+        assertThat(exact.isIn(authority.server("Member.RaftKV").certificate())).isTrue();
+        assertThat(exact.isIn(authority.client(MEMBER).certificate())).isFalse();
+        assertThat(exact.isIn(authority.server("*.raftkv").certificate())).isFalse();
+        assertThat(any.isIn(authority.server("node1.db.corp").certificate())).isTrue();
+        assertThat(any.isIn(authority.server("*.db.corp").certificate())).isTrue();
+        assertThat(any.isIn(authority.server("a.b.db.corp", "db.corp").certificate()))
+                .isFalse();
+    }
+
+    private void assertRefused(CertificateReloader files, String text, String reason) throws IOException {
+        put(node, text);
+        lookTwice(files);
+
+        assertThat(files.problem().orElseThrow()).contains(node.toString(), reason);
+        assertThat(files.current().certificate()).isEqualTo(first.certificate());
+    }
+
+    private static void lookTwice(CertificateReloader files) {
+        files.look();
+        files.look();
+    }
+}

@@ -1,0 +1,148 @@
+package io.raftkv.ctl;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.util.DaemonThreads;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs the everyday commands in one process, so that {@code class-archive} can record what they load. They talk to a stand-in
+ * on loopback: an operator's machine has no agent.
+ */
+final class CliTrainingRun {
+    /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
+    static final String WORD = "__rehearse";
+
+    private static final String MISSING = "missing";
+
+    private static final List<String> COMMANDS = List.of(
+            "kv get key --context rehearsal --timeout 10s",
+            "kv get " + MISSING,
+            "kv put key value",
+            "kv delete key",
+            "kv list",
+            "kv list -o yaml",
+            "status",
+            "status -o json",
+            "health",
+            "--version",
+            "--help",
+            ShellCompletion.WORD + " kv g");
+
+    private static final String CONTEXTS = """
+            apiVersion: raftkvctl/v1
+            current_context: rehearsal
+            contexts:
+            - name: rehearsal
+              cluster_id: 00000000-0000-0000-0000-000000000000
+              endpoints: ["URL"]
+              token_file: 'TOKEN'
+              nodes:
+              - id: node1
+                http: URL
+                data_dir: /var/lib/raftkv
+            - name: other
+              endpoints:
+              - URL
+            """;
+
+    /** By path. Every other one gets an empty object. */
+    private static final Map<String, String> ANSWERS = Map.of(
+            "/keys",
+            """
+            {"keys": ["key"], "count": 1}""",
+            "/keys/" + MISSING,
+            """
+            {"error": "no such key", "code": "KEY_NOT_FOUND"}""",
+            "/health",
+            """
+            {"status": "healthy", "node_id": "node1", "reasons": [], "votes": true, "problems": []}""",
+            "/cluster/nodes",
+            """
+            {"nodes": [{"id": "node1", "address": "127.0.0.1:7000", "suffrage": "Voter", "role": "leader", "status": "up",
+              "match_index": 1, "lag": 0, "version": "1.1.0"}], "count": 1}""",
+            "/stats",
+            """
+            {"node": {"id": "node1", "version": "1.1.0", "epoch": 1, "uptime_seconds": 1}, "store": {}, "cache": {"hit_rate": 0.5},
+              "wal": {"size_bytes": 1048576}, "raft": {"state": "Leader", "leader": "node1", "term": 1, "voters": 1},
+              "snapshot": {}, "disk": {"free_bytes": 100000000000, "total_bytes": 200000000000}}""",
+            "/metrics",
+            "raftkv_keys{node=\"node1\"} 1.0\n");
+
+    private CliTrainingRun() {}
+
+    /** @return the status of the first command that failed, after all have run */
+    static int run(Path directory, Console console) {
+        try (ServerSocket agent = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            DaemonThreads.start("rehearsal", () -> accept(agent));
+            Path token = Files.writeString(directory.resolve("token"), "rehearsal");
+            Path contexts = Files.writeString(
+                    Files.createDirectories(directory.resolve(".config/raftkvctl"))
+                            .resolve("config.yaml"),
+                    CONTEXTS.replace("URL", "http://127.0.0.1:" + agent.getLocalPort())
+                            .replace("TOKEN", token.toString().replace("'", "''")));
+            // Nothing that could name a real cluster or its token.
+            Map<String, String> environment = new HashMap<>(System.getenv());
+            environment.keySet().removeIf(name -> name.startsWith("RAFTKV") || name.startsWith("XDG_"));
+            environment.put("HOME", directory.toString());
+            int failure = RaftkvCtl.run(List.of("kv", "get", "key"), environment, console);
+            // The others without the machine's file: they might look into the repositories that it names.
+            environment.put("RAFTKVCTL_CONFIG", contexts.toString());
+            for (String command : COMMANDS) {
+                int status = RaftkvCtl.run(List.of(command.split(" ")), environment, console);
+                boolean asPlanned = command.endsWith(MISSING) && status == ExitCode.NOT_FOUND.value();
+                failure = failure == ExitCode.OK.value() && !asPlanned ? status : failure;
+            }
+            return failure;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void accept(ServerSocket agent) {
+        try {
+            while (true) {
+                Socket client = agent.accept();
+                DaemonThreads.start("rehearsal", () -> answer(client));
+            }
+        } catch (IOException closed) {
+            // the rehearsal is over
+        }
+    }
+
+    private static void answer(Socket client) {
+        try (client) {
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
+            for (String request = in.readLine(); request != null; request = in.readLine()) {
+                long length = 0;
+                for (String header = in.readLine(); header != null && !header.isEmpty(); header = in.readLine()) {
+                    if (header.startsWith("Content-Length: ")) {
+                        length = Long.parseLong(header.substring(header.indexOf(' ') + 1));
+                    }
+                }
+                long unused = in.skip(length);
+                String path = request.split("[ ?]", -1)[1];
+                String body = ANSWERS.getOrDefault(path, "{}");
+                String reply = (path.endsWith(MISSING) ? "HTTP/1.1 404 Not Found" : "HTTP/1.1 200 OK")
+                        + "\r\nX-Raftkv-Cluster: 00000000-0000-0000-0000-000000000000/1\r\n"
+                        + "ETag: \"1\"\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+                client.getOutputStream().write(reply.getBytes(StandardCharsets.ISO_8859_1));
+            }
+        } catch (IOException gone) {
+            // its command is over
+        }
+    }
+}

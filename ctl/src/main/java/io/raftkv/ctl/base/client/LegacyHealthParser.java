@@ -1,0 +1,93 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.VersionResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What agents of versions 1.0 and 1.1 mean. They say what is wrong with them in sentences only, so this knows their
+ * sentences by heart. Later agents send {@link HealthProblem}s, and nothing is guessed.
+ */
+public final class LegacyHealthParser {
+    /** What a cluster writes from the first use of a ttl or a session on, and these agents cannot read. */
+    public static final Map<String, Integer> TIMED_FORMATS = Map.of("command", 2, "snapshot", 2);
+
+    private static final Pattern REMEDY = Pattern.compile("(?s)(.*?)\\. (?:Remedy|To let it in again): (.*)");
+    private static final Pattern DIFFER = Pattern.compile("replicas differ at index (\\d+): .*");
+    private static final Pattern HASH = Pattern.compile("([^ =]+)=([0-9a-f]{32})");
+    private static final Map<Pattern, String> CODES = Map.of(
+            Pattern.compile("superseded: .*"),
+            HealthProblem.SUPERSEDED,
+            Pattern.compile("removed: .*"),
+            HealthProblem.REMOVED,
+            Pattern.compile("seen of cluster .* serves no clients until that is clear"),
+            HealthProblem.SUSPENDED,
+            Pattern.compile(".* runs on an old copy of its data directory: .*"),
+            HealthProblem.OLD_COPY,
+            Pattern.compile(".* has another data directory now, .*"),
+            HealthProblem.REPLACED,
+            Pattern.compile(".* has different data from the majority .*"),
+            HealthProblem.DIVERGED,
+            DIFFER,
+            HealthProblem.REPLICAS_DIFFER,
+            Pattern.compile("no leader.*"),
+            HealthProblem.NO_LEADER);
+    /** Of a sentence that nothing depends on. */
+    private static final String OTHER = "OTHER";
+
+    private static final Pattern WITHOUT_TTL = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
+
+    private LegacyHealthParser() {}
+
+    /** Whether a client has ever used a ttl or a session in the cluster of this agent. */
+    public static boolean hasUsedTimes(VersionResponse agent) {
+        return TIMED_FORMATS.entrySet().stream()
+                .anyMatch(format -> agent.formats().getOrDefault(format.getKey(), 0) >= format.getValue());
+    }
+
+    /** They take a ttl for a mistake in the request, where later agents say that a member is too old. */
+    static AgentException refusal(Endpoint endpoint, ErrorCode code, String message) {
+        return code == ErrorCode.BAD_REQUEST
+                        && WITHOUT_TTL.matcher(String.valueOf(message)).matches()
+                ? new AgentException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "the agent at " + endpoint
+                                + " is too old for keys with a TTL. Remedy: upgrade it (raftkvctl runbook show"
+                                + " upgrade)")
+                : new AgentException(code, message);
+    }
+
+    /** The problems that an agent names, whatever its version. */
+    public static List<HealthProblem> problems(HealthResponse health) {
+        return health.problems() != null
+                ? health.problems()
+                : health.reasons().stream().map(LegacyHealthParser::problem).toList();
+    }
+
+    static HealthProblem problem(String sentence) {
+        Matcher parts = REMEDY.matcher(sentence);
+        String message = parts.matches() ? parts.group(1) : sentence;
+        String code = CODES.entrySet().stream()
+                .filter(each -> each.getKey().matcher(message).matches())
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(OTHER);
+        return new HealthProblem(code, message, parts.matches() ? parts.group(2) : null, details(message));
+    }
+
+    private static Map<String, String> details(String message) {
+        Matcher differ = DIFFER.matcher(message);
+        Map<String, String> details = new TreeMap<>();
+        if (differ.matches()) {
+            details.put("index", differ.group(1));
+            HASH.matcher(message).results().forEach(hash -> details.put("hash." + hash.group(1), hash.group(2)));
+        }
+        return details;
+    }
+}

@@ -1,0 +1,107 @@
+package io.raftkv.ctl.base.client;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.api.kv.SessionResponse;
+import io.raftkv.ctl.base.output.CtlException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Sessions and their keys at one agent. Each call is one request, never repeated, and throws as those of {@link AgentClient}. */
+public final class LockClient {
+    /** The longest wait of one request. Proxies commonly treat 30 or 60 seconds of silence as a failed node. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(25);
+
+    private final RequestSender requests;
+    private final Duration timeout;
+
+    /** @param timeout for each call, beyond the time that it is asked to wait */
+    public LockClient(AgentClient client, Endpoint endpoint, Duration timeout) {
+        this.requests = client.requestsTo(endpoint);
+        this.timeout = timeout;
+    }
+
+    /** @return its id */
+    public String open(Duration ttl, String name) {
+        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.query(name))
+                .session();
+    }
+
+    public SessionResponse renew(String session) {
+        return session("PUT", "session=" + session);
+    }
+
+    public SessionResponse describe(String session) {
+        return session("GET", "session=" + session);
+    }
+
+    /** Ends it with all its keys. @return false if it had ended before */
+    public boolean close(String session) {
+        return unless(ErrorCode.SESSION_LOST, sessionCall("DELETE", "session=" + session), timeout)
+                .isPresent();
+    }
+
+    /** @return the key's revision; empty if it exists, and is not gone after {@code wait} */
+    public OptionalLong create(String key, String value, String session, Duration wait) {
+        String query = "?session=" + session + (wait.toMillis() == 0 ? "" : "&wait=" + wait.toMillis() + "ms");
+        return put(path(key) + query, value, WriteCondition.IF_ABSENT, timeout.plus(wait));
+    }
+
+    /** @return the key's new revision; empty if it did not have this one */
+    public OptionalLong replace(String key, String value, String session, long revision) {
+        return put(path(key) + "?session=" + session, value, WriteCondition.ifRevision(revision), timeout);
+    }
+
+    public Optional<LockEntry> read(String key) {
+        return unless(ErrorCode.KEY_NOT_FOUND, HttpCall.get(path(key)), timeout)
+                .map(reply -> new LockEntry(
+                        new String(reply.body(), StandardCharsets.UTF_8),
+                        revision(reply),
+                        reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))));
+    }
+
+    private OptionalLong put(String target, String value, WriteCondition condition, Duration limit) {
+        HttpCall call = new HttpCall("PUT", target, condition.headers(), value.getBytes(StandardCharsets.UTF_8));
+        return unless(ErrorCode.CONDITION_FAILED, call, limit).stream()
+                .mapToLong(LockClient::revision)
+                .findFirst();
+    }
+
+    private SessionResponse session(String method, String query) {
+        return requests.json(requests.once(sessionCall(method, query), timeout), SessionResponse.class);
+    }
+
+    private static HttpCall sessionCall(String method, String query) {
+        return new HttpCall(method, "/sessions?" + query, Map.of(), new byte[0]);
+    }
+
+    private Optional<HttpReply> unless(ErrorCode outcome, HttpCall call, Duration limit) {
+        try {
+            return Optional.of(requests.once(call, limit));
+        } catch (AgentException e) {
+            if (e.errorCode() == outcome) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static String path(String key) {
+        return KeyUrlEncoder.of(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A proxy that compresses may put {@code W/} before it. There is no default: it becomes a fencing number. */
+    private static long revision(HttpReply reply) {
+        String tag = reply.header("etag").orElse("").replaceFirst("^(?:W/)?\"(.*)\"$", "$1");
+        if (!tag.matches("[0-9]{1,18}")) {
+            throw new CtlException(
+                    ExitCode.FAILURE, "the response has no revision", "check whether a proxy removes the ETag header");
+        }
+        return Long.parseLong(tag);
+    }
+}

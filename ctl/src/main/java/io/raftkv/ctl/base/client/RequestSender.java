@@ -1,0 +1,326 @@
+package io.raftkv.ctl.base.client;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.raftkv.api.ApiError;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.RequestEffect;
+import io.raftkv.api.cluster.LeaderResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Brings a request to whichever endpoint can answer it. Repeats it, elsewhere or later, only when it certainly had no
+ * effect or only reads; gives up at the deadline or after a bounded number of rounds.
+ */
+public final class RequestSender {
+    private static final String AUTHORIZATION = "Authorization";
+    private static final int ROUNDS_MAX = 60;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    /**
+     * Every request gets at least this long, even at the deadline: a write cut off sooner would have an unknown
+     * outcome.
+     */
+    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(500);
+
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    /** An agent has waited three seconds for a leader when it refuses; an election that succeeds takes up to five. */
+    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(5);
+
+    private static final Duration LEADER_QUESTION = Duration.ofSeconds(1);
+    /**
+     * Agents explain each of their errors. From here on, an answer without an explanation is that of a load balancer or
+     * of another proxy: 502 or 504, 503 where it knows of no agent, 520 and more.
+     */
+    private static final int PROXY_STATUS_MIN = 500;
+
+    private final List<Endpoint> endpoints;
+    private final SocketTransport transport;
+    private final ClusterTagGuard guard;
+    private final TokenSource token;
+    private volatile int preferred;
+
+    RequestSender(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, Optional<String> token) {
+        this(endpoints, transport, guard, TokenSource.fixed(token));
+    }
+
+    RequestSender(List<Endpoint> endpoints, SocketTransport transport, ClusterTagGuard guard, TokenSource token) {
+        this.endpoints = List.copyOf(endpoints);
+        this.transport = transport;
+        this.guard = guard;
+        this.token = token;
+    }
+
+    /** @return a 2xx answer */
+    HttpReply send(HttpCall call, Duration timeout) {
+        return withToken(call, authorized -> sendToAny(authorized, timeout));
+    }
+
+    private HttpReply sendToAny(HttpCall authorized, Duration timeout) {
+        Deadline deadline = Deadline.in(timeout);
+        Deadline election = Deadline.in(LONGEST_ELECTION);
+        Duration pause = FIRST_PAUSE;
+        CtlException last = null;
+        AgentException leaderless = null;
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            boolean somebodyAnswered = false;
+            for (int i = 0; i < endpoints.size(); i++) {
+                int chosen = (preferred + i) % endpoints.size();
+                try {
+                    if (leaderless != null && !namesLeader(endpoints.get(chosen), authorized, deadline)) {
+                        throw leaderless;
+                    }
+                    HttpReply reply = ask(endpoints.get(chosen), authorized, deadline);
+                    preferred = chosen;
+                    return reply;
+                } catch (AgentException refused) {
+                    if (!refused.isWorthRepeating()) {
+                        throw refused;
+                    }
+                    somebodyAnswered = true;
+                    last = refused;
+                    leaderless = refused.errorCode() == ErrorCode.NO_LEADER ? refused : leaderless;
+                } catch (NoResponseException unanswered) {
+                    last = last instanceof AgentException ? last : unanswered;
+                }
+                if (deadline.isOver()) {
+                    throw last;
+                }
+            }
+            if (!somebodyAnswered || (last == leaderless && election.isOver())) {
+                throw last;
+            }
+            deadline.pause(pause);
+            pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
+        }
+        throw last;
+    }
+
+    /**
+     * Whether it is worth sending there what was refused for want of a leader. Sent blindly, a write would wait in the
+     * agent again, and be cut off at the deadline with an unknown outcome.
+     */
+    private boolean namesLeader(Endpoint endpoint, HttpCall refused, Deadline deadline) {
+        Map<String, String> headers = new HashMap<>(refused.headers());
+        headers.keySet().retainAll(Set.of(AUTHORIZATION));
+        HttpCall question = new HttpCall("GET", "/cluster/leader", headers, new byte[0]);
+        try {
+            Duration left = deadline.left();
+            HttpReply reply =
+                    transport.send(endpoint, question, left.compareTo(LEADER_QUESTION) < 0 ? left : LEADER_QUESTION);
+            guard.check(endpoint, reply);
+            return !reply.isSuccess()
+                    || !json(reply, LeaderResponse.class).leader().isEmpty();
+        } catch (TransportException silent) {
+            return false;
+        }
+    }
+
+    /** Asks the first endpoint, once. @return a 2xx answer */
+    HttpReply once(HttpCall call, Duration timeout) {
+        return withToken(call, authorized -> ask(endpoints.get(0), authorized, Deadline.in(timeout)));
+    }
+
+    /** Asks the first endpoint, once. @return a 2xx answer with its body to come */
+    StreamedReply stream(HttpCall call, Duration timeout, Duration stall) {
+        return withToken(call, authorized -> openStream(authorized, timeout, stall));
+    }
+
+    private StreamedReply openStream(HttpCall call, Duration timeout, Duration stall) {
+        Endpoint endpoint = endpoints.get(0);
+        try {
+            StreamedReply reply = transport.stream(endpoint, call, timeout, stall);
+            guard.check(endpoint, reply.head());
+            if (reply.head().isSuccess()) {
+                return reply;
+            }
+            throw error(endpoint, call, reply.head());
+        } catch (TransportException e) {
+            throw new NoResponseException(e);
+        }
+    }
+
+    /** Whether somebody took the request and said nothing: a process that hangs, or is only starting. */
+    public static boolean isSilence(CtlException problem) {
+        return problem.getCause() instanceof TransportException cause
+                && cause.isTimeout()
+                && cause.effect() == RequestEffect.UNKNOWN;
+    }
+
+    /** Whether an agent answered, and one side did not accept the other's certificate. */
+    public static boolean isMistrust(CtlException problem) {
+        return problem.getCause() instanceof TlsHandshakeException;
+    }
+
+    /** A request with a rejected token had no effect, so it is repeated once if the token has been replaced. */
+    private <T> T withToken(HttpCall call, Function<HttpCall, T> request) {
+        Optional<String> sent = token.current();
+        try {
+            return request.apply(authorize(call, sent));
+        } catch (AgentException e) {
+            if (e.errorCode() != ErrorCode.UNAUTHENTICATED || !token.refresh(sent)) {
+                throw e;
+            }
+            return request.apply(authorize(call, token.current()));
+        }
+    }
+
+    private static HttpCall authorize(HttpCall call, Optional<String> token) {
+        if (token.isEmpty()) {
+            return call;
+        }
+        Map<String, String> headers = new HashMap<>(call.headers());
+        headers.put(AUTHORIZATION, "Bearer " + token.get());
+        return new HttpCall(call.method(), call.target(), headers, call.body());
+    }
+
+    private HttpReply ask(Endpoint endpoint, HttpCall call, Deadline deadline) throws NoResponseException {
+        try {
+            Duration left = deadline.left();
+            HttpReply reply =
+                    transport.send(endpoint, call, left.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : left);
+            guard.check(endpoint, reply);
+            if (reply.isSuccess()) {
+                return reply;
+            }
+            throw error(endpoint, call, reply);
+        } catch (TransportException e) {
+            if (e.effect() == RequestEffect.NONE || call.isRead()) {
+                throw new NoResponseException(e);
+            }
+            throw new AgentException(
+                    ErrorCode.OUTCOME_UNKNOWN, e.getMessage() + "; the request may still have taken effect");
+        }
+    }
+
+    /** No endpoint answered, and nothing was changed. */
+    private static final class NoResponseException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        NoResponseException(TransportException cause) {
+            super(cause.isTimeout() ? ExitCode.TIMEOUT : ExitCode.FAILURE, cause.getMessage(), cause.remedy(), cause);
+        }
+
+        /** The port wants TLS. */
+        NoResponseException(Endpoint endpoint) {
+            super(
+                    ExitCode.FAILURE,
+                    endpoint + " accepts only HTTPS",
+                    "use https:// and --ca FILE; or, if you have SSH access to the hosts, update your"
+                            + " context: raftkvctl login --host NODE");
+        }
+
+        /** A proxy answered in place of an agent. */
+        NoResponseException(Endpoint endpoint, int status) {
+            super(ExitCode.FAILURE, gateway(endpoint, status), "check that the proxy can reach a running agent");
+        }
+
+        @Override
+        public String code() {
+            return "UNREACHABLE";
+        }
+    }
+
+    private static String gateway(Endpoint endpoint, int status) {
+        return endpoint + " is a proxy that got no response from an agent (HTTP status " + status + ")";
+    }
+
+    private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
+        int status = reply.status();
+        Optional<ApiError> error = apiError(reply);
+        if (error.filter(told -> ApiError.SPEAKS_HTTPS.equals(told.error())).isPresent()) {
+            return new NoResponseException(endpoint);
+        }
+        if (error.isPresent()) {
+            return LegacyHealthParser.refusal(
+                    endpoint,
+                    codeOf(error.get().code(), codeOf(status)),
+                    error.get().error());
+        }
+        Optional<HealthResponse> waiting =
+                health(reply).filter(told -> told.nodeId() != null && told.reasons() != null);
+        if (waiting.isPresent()) {
+            return new CtlException(
+                    ExitCode.FAILURE,
+                    waiting.get().nodeId() + " is " + waiting.get().status() + ": "
+                            + String.join("; ", waiting.get().reasons()));
+        }
+        if (status < PROXY_STATUS_MIN) {
+            return new AgentException(
+                    codeOf(status), "the response has HTTP status " + status + " and no error message");
+        }
+        return call.isRead()
+                ? new NoResponseException(endpoint, status)
+                : new AgentException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        gateway(endpoint, status) + "; the request may still have taken effect");
+    }
+
+    /** Without {@link Json}, whose set-up would take longer than all the rest of a command that finds no key. */
+    private static Optional<ApiError> apiError(HttpReply reply) {
+        Map<String, String> texts = new HashMap<>();
+        try (JsonParser json = new JsonFactory().createParser(reply.body())) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                return Optional.empty();
+            }
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                texts.put(name, json.nextTextValue());
+                json.skipChildren();
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(texts.get("code")).map(code -> new ApiError(texts.get("error"), code, null, null));
+    }
+
+    private static Optional<HealthResponse> health(HttpReply reply) {
+        try {
+            return Optional.ofNullable(Json.mapper().readValue(reply.body(), HealthResponse.class));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A later version may have codes that this one does not know. */
+    static ErrorCode codeOf(String name, ErrorCode otherwise) {
+        try {
+            return ErrorCode.valueOf(name);
+        } catch (IllegalArgumentException e) {
+            return otherwise;
+        }
+    }
+
+    /** What the status alone tells. */
+    private static ErrorCode codeOf(int status) {
+        return switch (status) {
+            case 400 -> ErrorCode.BAD_REQUEST;
+            case 401 -> ErrorCode.UNAUTHENTICATED;
+            case 403 -> ErrorCode.FORBIDDEN;
+            case 404 -> ErrorCode.UNKNOWN_PATH;
+            case 405 -> ErrorCode.METHOD_NOT_ALLOWED;
+            case 413 -> ErrorCode.TOO_LARGE;
+            case 415 -> ErrorCode.UNSUPPORTED_BODY;
+            case 429 -> ErrorCode.RATE_LIMITED;
+            default -> ErrorCode.INTERNAL;
+        };
+    }
+
+    <T> T json(HttpReply reply, Class<T> type) {
+        try {
+            return Json.mapper().readValue(reply.body(), type);
+        } catch (IOException e) {
+            throw new CtlException(ExitCode.FAILURE, "cannot parse the agent's response", "raftkvctl version", e);
+        }
+    }
+}

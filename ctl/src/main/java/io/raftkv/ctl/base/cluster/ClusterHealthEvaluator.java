@@ -1,0 +1,219 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.RejoinAdvice;
+import io.raftkv.ctl.base.client.RequestSender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Judges the status of a cluster: what is wrong, what is only remarkable, and the verdict that follows. */
+final class ClusterHealthEvaluator {
+    private final ClusterStatus status;
+    private final List<ClusterFinding> findings = new ArrayList<>();
+
+    private ClusterHealthEvaluator(ClusterStatus status) {
+        this.status = status;
+    }
+
+    /** @param answered whether any agent answered at all */
+    static ClusterStatus of(ClusterStatus status, boolean answered) {
+        ClusterHealthEvaluator diagnosis = new ClusterHealthEvaluator(status);
+        diagnosis.examine(answered);
+        return new ClusterStatus(
+                status.name(),
+                status.clusterId(),
+                status.epoch(),
+                diagnosis.verdict(answered),
+                status.leader(),
+                status.term(),
+                status.voters(),
+                status.tolerates(),
+                status.nodes(),
+                diagnosis.findings);
+    }
+
+    private ClusterVerdict verdict(boolean answered) {
+        if (!answered) {
+            return ClusterVerdict.UNREACHABLE;
+        }
+        if (status.leader().isEmpty()) {
+            return ClusterVerdict.UNAVAILABLE;
+        }
+        return findings.stream().anyMatch(ClusterFinding::isFailure) ? ClusterVerdict.DEGRADED : ClusterVerdict.HEALTHY;
+    }
+
+    private void examine(boolean answered) {
+        if (answered && status.leader().isEmpty()) {
+            fail("NO_LEADER", null, "the cluster has no leader and cannot accept writes", leaderRemedy());
+        }
+        for (NodeStatus node : status.nodes()) {
+            examine(node, answered);
+        }
+        if (status.nodes().stream().anyMatch(NodeStatus::isDraining)
+                && status.nodes().stream().noneMatch(node -> node.isUp() && !node.isDraining())) {
+            fail(
+                    "ALL_DRAINED",
+                    null,
+                    "all running nodes are drained, so no node serves clients",
+                    "raftkvctl node undrain ID");
+        }
+        Map<String, List<String>> clusters = nodesBy(node -> node.isOut() ? null : node.cluster());
+        if (clusters.size() > 1) {
+            fail(
+                    "MIXED_CLUSTERS",
+                    null,
+                    "the nodes belong to different clusters or epochs: " + words(clusters),
+                    status.nodes().stream()
+                            .filter(node -> isElsewhere(node) && !node.isOut())
+                            .findFirst()
+                            .map(node -> RejoinAdvice.of(node.id()))
+                            .orElse(null));
+        }
+        new Quorum(status.voters())
+                .evenWarning()
+                .ifPresent(warning ->
+                        warn("EVEN_VOTERS", null, warning, "raftkvctl join ID HOST, or raftkvctl remove ID"));
+        Map<String, List<String>> versions = nodesBy(NodeStatus::version);
+        if (versions.size() > 1) {
+            warn("MIXED_VERSIONS", null, "the nodes run " + words(versions), null);
+        }
+    }
+
+    /** The ids of those that have a value, by that value. */
+    private Map<String, List<String>> nodesBy(Function<NodeStatus, String> value) {
+        return status.nodes().stream()
+                .filter(node -> value.apply(node) != null)
+                .collect(Collectors.groupingBy(
+                        value, TreeMap::new, Collectors.mapping(NodeStatus::id, Collectors.toList())));
+    }
+
+    private static String words(Map<String, List<String>> nodesByValue) {
+        return nodesByValue.entrySet().stream()
+                .map(each -> each.getKey() + " (" + String.join(", ", each.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private boolean isElsewhere(NodeStatus node) {
+        return node.cluster() != null && !node.cluster().equals(status.clusterId() + "/" + status.epoch());
+    }
+
+    private String leaderRemedy() {
+        if (status.tolerates() >= 0) {
+            return "raftkvctl wait --for=leader";
+        }
+        if (status.voters() == 0) {
+            return "start the nodes that are down; if they are permanently lost: raftkvctl recover quorum"
+                    + " --dry-run";
+        }
+        int needed = new Quorum(status.voters()).majority();
+        return "start the nodes that are down, and repair those that do not vote: quorum requires " + needed
+                + " of the " + status.voters() + " voters, and " + (needed + status.tolerates()) + " "
+                + (needed + status.tolerates() == 1 ? "is " : "are ")
+                + "available; if the others are permanently lost: raftkvctl recover quorum --dry-run";
+    }
+
+    private void examine(NodeStatus node, boolean answered) {
+        String why = node.problems().stream().map(RejoinAdvice::fact).collect(Collectors.joining("; "));
+        switch (node.state()) {
+            case "down" ->
+                fail(
+                        "NODE_DOWN",
+                        node.id(),
+                        why.isEmpty() ? "is unreachable" : withoutName(node.id(), why),
+                        remedy(node, answered));
+            case "degraded" ->
+                fail(
+                        "NODE_DEGRADED",
+                        node.id(),
+                        why.isEmpty() ? "reports that it is degraded" : why,
+                        node.isOut() ? RejoinAdvice.of(node.id()) : null);
+            case "no member" ->
+                fail(
+                        "NO_MEMBER",
+                        node.id(),
+                        why.isEmpty() ? "is reachable, but is not a member of this cluster" : why,
+                        // After a restart of all, no agent knows the members before its leader has begun its work.
+                        status.leader().isEmpty() || status.voters() == 0 ? null : admission(node));
+            case "drained" ->
+                warn(
+                        "NODE_DRAINED",
+                        node.id(),
+                        "is drained: it serves no clients",
+                        "raftkvctl node undrain " + node.id());
+            case "joining" -> warn("MEMBERSHIP_CHANGE", node.id(), "is joining", null);
+            case "promoting" -> warn("MEMBERSHIP_CHANGE", node.id(), "is being promoted to voter", null);
+            default -> {}
+        }
+        boolean mixedUp = isElsewhere(node) && !node.isOut(); // as MIXED_CLUSTERS says already
+        if (node.isVoter()
+                && node.problems().stream().anyMatch(problem -> problem.code().equals(HealthProblem.DISK_STALLED))) {
+            fail(
+                    HealthProblem.DISK_STALLED,
+                    node.id(),
+                    "cannot write to its disk, so it does not count toward quorum",
+                    "on its host: dmesg; iostat -x 1 10");
+        } else if (!mixedUp && node.isVoter() && node.isUp() && !node.votes()) {
+            fail(
+                    "NO_VOTE",
+                    node.id(),
+                    "is reachable, but does not vote, so it does not count toward quorum",
+                    node.isOut()
+                            ? null
+                            : "check that the leader can reach this node's Raft address, " + node.address());
+        }
+        // How far one is that does not answer, the leader does not know; and another cluster has another log.
+        if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
+            warn("LAG", node.id(), node.lag() + " entries behind the leader", null);
+        }
+        if (node.diskFreeBytes() != null && node.diskFreeBytes() < node.diskReserveBytes()) {
+            boolean leads = node.id().equals(status.leader());
+            fail(
+                    "DISK_RESERVE",
+                    node.id(),
+                    "free disk space is below storage.reserve: "
+                            + (leads ? "writes are rejected" : "the node cannot accept writes"),
+                    "free disk space" + (leads ? "; if another node has enough space: raftkvctl leader transfer" : ""));
+        } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
+            warn("DISK", node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
+        }
+    }
+
+    private static String admission(NodeStatus node) {
+        return (node.isOut()
+                        ? RejoinAdvice.of(node.id())
+                        : "raftkvctl join " + node.id() + " "
+                                + Endpoint.parse(node.http()).host())
+                + ", or remove the node from the context";
+    }
+
+    private static String remedy(NodeStatus node, boolean answered) {
+        boolean runs = node.refusal() != null && RequestSender.isMistrust(node.refusal());
+        if (answered && !runs) {
+            boolean named = node.suffrage() != null;
+            return (node.isHung() ? "restart the hung node" : "start the node")
+                    + (named ? ": raftkvctl node " + (node.isHung() ? "restart " : "start ") + node.id() : "");
+        }
+        return node.refusal() == null
+                ? "check that the agent is running, and check --endpoints and --context"
+                : node.refusal().remedy().orElse(null);
+    }
+
+    /** An agent that never told its id is named by its address, as the reason is. */
+    private static String withoutName(String id, String why) {
+        return why.startsWith(id) ? why.substring(id.length()).replaceFirst("^:? ", "") : why;
+    }
+
+    private void fail(String code, String node, String evidence, String remedy) {
+        findings.add(new ClusterFinding(FindingSeverity.FAILURE, node, new HealthProblem(code, evidence, remedy)));
+    }
+
+    private void warn(String code, String node, String evidence, String remedy) {
+        findings.add(new ClusterFinding(FindingSeverity.WARNING, node, new HealthProblem(code, evidence, remedy)));
+    }
+}

@@ -1,0 +1,164 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.cluster.NodeView;
+import io.raftkv.api.cluster.NodesResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.DaemonThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Asks all nodes of a cluster at once, and collects its status. */
+public final class ClusterProbe {
+    private static final int THREADS_MAX = 16;
+    /** A node that does not answer for this long counts as down; a health answer is due within two seconds. */
+    private static final Duration PER_NODE_TIMEOUT = Duration.ofMillis(2500);
+
+    /** An agent that says nothing for this long hangs. */
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(10);
+
+    private final AgentClient client;
+    private final Context context;
+    private final Duration perNode;
+    private final Duration atMost;
+    private final NodeAddresses addresses;
+
+    /** @param timeout of the command */
+    public ClusterProbe(AgentClient client, Context context, Duration timeout) {
+        this(client, context, timeout, new NodeAddresses());
+    }
+
+    /** @param addresses records where each node responded */
+    public ClusterProbe(AgentClient client, Context context, Duration timeout, NodeAddresses addresses) {
+        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, SILENCE_MIN), addresses);
+    }
+
+    private ClusterProbe(
+            AgentClient client, Context context, Duration perNode, Duration atMost, NodeAddresses addresses) {
+        this.addresses = addresses;
+        this.client = client;
+        this.context = context;
+        this.perNode = perNode;
+        this.atMost = atMost;
+    }
+
+    private static Duration atMost(Duration given, Duration limit) {
+        return given.compareTo(limit) < 0 ? given : limit;
+    }
+
+    /** The same, for nodes that may be busy: only who does not answer for that long counts as down. */
+    public ClusterProbe withPatience(Duration perNodeTimeout) {
+        return new ClusterProbe(client, context, perNodeTimeout, perNodeTimeout, addresses);
+    }
+
+    /** Whoever takes the question and says nothing is asked again: a busy machine answers late, and that is no fault. */
+    public ClusterStatus takeTwice() {
+        ClusterStatus first = take();
+        return first.nodes().stream().anyMatch(NodeStatus::isHung)
+                ? withPatience(atMost).take()
+                : first;
+    }
+
+    /** Never fails because of the nodes: one that does not answer has a status, too. */
+    public ClusterStatus take() {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.named("survey"));
+        try {
+            Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
+            ask(threads, knownEndpoints(), probes);
+            ask(threads, endpointsOfOtherMembers(probes), probes);
+            probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
+            return new StatusCollector(context, List.copyOf(probes.values())).collect();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private Set<String> knownEndpoints() {
+        Set<String> endpoints = new LinkedHashSet<>();
+        client.endpoints().forEach(endpoint -> endpoints.add(endpoint.toString()));
+        for (NodeEntry node : context.nodes()) {
+            endpoints.add(Endpoint.parse(node.http()).toString());
+        }
+        return endpoints;
+    }
+
+    /** A member is found again by its id: it may be listed here as localhost and there by its name. */
+    private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
+        Set<String> answered = new LinkedHashSet<>();
+        probes.values().forEach(probe -> probe.nodeId().ifPresent(answered::add));
+        Set<String> others = new LinkedHashSet<>();
+        for (NodeProbeResult probe : probes.values()) {
+            for (NodeView member : probe.nodes().map(NodesResponse::nodes).orElse(List.of())) {
+                if (member.http() != null && !member.http().isBlank() && !answered.contains(member.id())) {
+                    others.add(Endpoint.parse(member.http()).toString());
+                }
+            }
+        }
+        others.removeAll(probes.keySet());
+        return others;
+    }
+
+    private void ask(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes) {
+        List<String> order = List.copyOf(endpoints);
+        List<Future<NodeProbeResult>> answers = new ArrayList<>();
+        for (String endpoint : order) {
+            answers.add(threads.submit(() -> probe(endpoint)));
+        }
+        for (int i = 0; i < order.size(); i++) {
+            probes.put(order.get(i), await(order.get(i), answers.get(i)));
+        }
+    }
+
+    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> answer) {
+        try {
+            return answer.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            return NodeProbeResult.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
+        } catch (ExecutionException e) {
+            return NodeProbeResult.failed(endpoint, String.valueOf(e.getCause().getMessage()), null);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return NodeProbeResult.failed(endpoint, "interrupted", null);
+        }
+    }
+
+    private NodeProbeResult probe(String endpoint) {
+        AgentClient agent = client.at(endpoint).withTimeout(perNode);
+        try {
+            return withStats(endpoint, agent, agent.health(), agent.nodes());
+        } catch (CtlException e) {
+            return NodeProbeResult.failed(endpoint, e.getMessage(), e);
+        }
+    }
+
+    /** Figures may need a token that this user does not have; the status then has none. */
+    private static NodeProbeResult withStats(
+            String endpoint, AgentClient agent, HealthResponse health, NodesResponse nodes) {
+        Optional<StatsResponse> stats = Optional.empty();
+        Optional<CtlException> refusal = Optional.empty();
+        try {
+            stats = Optional.of(agent.stats());
+        } catch (CtlException e) {
+            refusal = Optional.of(e);
+        }
+        return new NodeProbeResult(
+                endpoint, Optional.of(nodes), stats, Optional.of(health), agent.cluster(), Optional.empty(), refusal);
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftkv.ctl.base.cluster;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.DaemonThreads;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/** Works on several nodes at the same time. */
+public final class Parallel {
+    private static final int THREADS_MAX = 16;
+
+    private Parallel() {}
+
+    /**
+     * Returns when all are done, also when one fails: what is still at work could otherwise meet what comes next.
+     *
+     * @return the answers, in the order of the items
+     * @throws RuntimeException what the first of them failed with
+     */
+    public static <T, R> List<R> each(Collection<T> items, Function<T, R> work) {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.named("at-once"));
+        try {
+            List<Callable<R>> tasks = new ArrayList<>();
+            items.forEach(item -> tasks.add(() -> work.apply(item)));
+            List<R> results = new ArrayList<>();
+            for (Future<R> done : threads.invokeAll(tasks)) {
+                results.add(done.get());
+            }
+            return results;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for several nodes", null, e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.raftkv.ctl.base.context;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whose home directory it is that root works in, with {@code sudo --preserve-env=HOME}. What root leaves there, contexts and
+ * journals, must not lock its owner out.
+ */
+public final class HomeOwnershipRestorer {
+    private static final String ROOT = "root";
+    /** Data of agents, which belongs to whoever started them. */
+    private static final String PLAYGROUNDS = "playgrounds";
+
+    private final PosixFileAttributes home;
+
+    private HomeOwnershipRestorer(PosixFileAttributes home) {
+        this.home = home;
+    }
+
+    /** To be called when a command is over. Does nothing for anybody but root, and for root's own home. */
+    public static void settle(Map<String, String> environment) {
+        if (!System.getProperty("user.name").equals(ROOT)
+                || environment.getOrDefault("HOME", "").isBlank()) {
+            return;
+        }
+        Path directory = Path.of(environment.get("HOME"));
+        try {
+            PosixFileAttributes home = Files.readAttributes(directory, PosixFileAttributes.class);
+            if (!home.owner().getName().equals(ROOT)) {
+                HomeOwnershipRestorer owner = new HomeOwnershipRestorer(home);
+                owner.take(directory, StateDirectory.of(environment));
+                owner.take(directory, ContextStore.userFile(environment).getParent());
+            }
+        } catch (IOException | UnsupportedOperationException notToBeChanged) {
+            // Its owner is told by the next command that cannot read something.
+        }
+    }
+
+    private void take(Path directory, Path ours) throws IOException {
+        if (!Files.isDirectory(ours, LinkOption.NOFOLLOW_LINKS) || !ours.startsWith(directory)) {
+            return;
+        }
+        for (Path at = ours.getParent(); !at.equals(directory); at = at.getParent()) {
+            take(at);
+        }
+        Files.walkFileTree(ours, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) throws IOException {
+                take(path);
+                return path.endsWith(PLAYGROUNDS) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
+                // A second name would be that of a file elsewhere.
+                if (attributes.isRegularFile()
+                        && Integer.valueOf(1)
+                                .equals(Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS))) {
+                    take(path);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    private void take(Path path) throws IOException {
+        Optional<PosixFileAttributeView> view = Optional.ofNullable(
+                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS));
+        if (view.isPresent() && view.get().readAttributes().owner().getName().equals(ROOT)) {
+            view.get().setOwner(home.owner());
+            view.get().setGroup(home.group());
+        }
+    }
+}

@@ -1,0 +1,514 @@
+package io.raftkv.ctl.base.host;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.raftkv.api.Json;
+import io.raftkv.api.node.ConfigResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The agent that a host has installed: from a package, as a single file, or copied into place as in version 1.0.0. What
+ * was brought and what was replaced stay on the host, each in a directory that has the program's mark for its name.
+ */
+final class HostAgentInstallation implements AgentInstallation {
+    private static final String HOME = "/var/lib/raftkvctl";
+    private static final String INCOMING = HOME + "/incoming";
+    /** A slow disk, a busy package manager. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    /** {@code refuse} in the scripts: the last two lines are the reason and the remedy. */
+    private static final int REFUSED_STATUS = 65;
+
+    private final Host host;
+    private final String unit;
+
+    /** @param unit of systemd, which says which program it starts */
+    HostAgentInstallation(Host host, String unit) {
+        this.host = host;
+        this.unit = unit;
+    }
+
+    @Override
+    public Optional<String> installed() {
+        return mark(run("installed", List.of(), TIMEOUT));
+    }
+
+    @Override
+    public Optional<String> previous() {
+        return mark(run("previous", List.of(), TIMEOUT));
+    }
+
+    private static Optional<String> mark(CommandOutcome outcome) {
+        return Optional.of(outcome.text().strip()).filter(text -> !text.isEmpty());
+    }
+
+    @Override
+    public String bring(AgentPackage brought, Duration timeout) {
+        run("make_place", List.of(), TIMEOUT);
+        try {
+            host.copy(brought.source(), brought.name(), HostFile.of(INCOMING, "600"), timeout);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return run("take_in", List.of(brought.kind().word(), brought.name()), timeout)
+                .text()
+                .strip();
+    }
+
+    @Override
+    public void keep() {
+        run("keep", List.of(), TIMEOUT);
+    }
+
+    @Override
+    public AgentBinaryReport examine(String mark) {
+        return AgentBinaryReport.parse(
+                host.node(), run("examine", List.of(mark), TIMEOUT).lines());
+    }
+
+    @Override
+    public List<String> validate(String configuration) {
+        return run("validate", List.of(configuration), TIMEOUT).lines();
+    }
+
+    @Override
+    public List<String> exceptions(String mark) {
+        return run("exceptions", List.of(mark), TIMEOUT).lines();
+    }
+
+    @Override
+    public Optional<ConfigResponse> settings(String configuration) {
+        try {
+            String json = run("settings", List.of(configuration), TIMEOUT).text();
+            return json.isBlank() ? Optional.empty() : Optional.of(Json.mapper().readValue(json, ConfigResponse.class));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String signToken(String name, Duration life) {
+        return run("sign_token", List.of(name, life.toSeconds() + "s"), TIMEOUT)
+                .text()
+                .strip();
+    }
+
+    @Override
+    public void awaitTurn(String mark, Duration timeout) {
+        run("await_turn", List.of(mark, String.valueOf(timeout.toSeconds())), timeout.plus(TIMEOUT));
+    }
+
+    @Override
+    public void install(String mark, Duration timeout) {
+        run("install_agent", List.of(mark), timeout);
+    }
+
+    @Override
+    public AgentPackage fetch(Path directory) {
+        keep();
+        Path file = directory.resolve("raftkv-agent");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            HostCommand command = HostCommand.of(
+                            "cat", "--", HOME + "/" + installed().orElseThrow() + "/package")
+                    .asRoot(host.usesSudo())
+                    .within(TIMEOUT);
+            if (!host.pipe(command, out).isSuccess()) {
+                throw new HostException(
+                        HostProblem.COPY_INCOMPLETE,
+                        host.node() + ": the agent package was not copied completely",
+                        "try again");
+            }
+            return AgentPackage.of(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void remove() {
+        run("remove_agent", List.of(), TIMEOUT);
+    }
+
+    @Override
+    public void tidy() {
+        run("tidy", List.of(), TIMEOUT);
+    }
+
+    private CommandOutcome run(String function, List<String> arguments, Duration timeout) {
+        List<String> words = new ArrayList<>(List.of("sh", "-c", InstallScripts.ALL, "agent software", unit, function));
+        words.addAll(arguments);
+        CommandOutcome outcome = host.run(HostCommand.of(words.toArray(String[]::new))
+                .asRoot(host.usesSudo())
+                .within(timeout));
+        if (outcome.exitStatus() == REFUSED_STATUS) {
+            List<String> said = outcome.errors().lines().toList();
+            throw new HostException(
+                    HostProblem.SOFTWARE_REFUSED,
+                    host.node() + ": " + said.get(said.size() - 2),
+                    said.get(said.size() - 1));
+        }
+        if (!outcome.isSuccess()) {
+            throw new HostException(
+                    HostProblem.HOST_COMMAND_FAILED,
+                    host.node() + ": " + HostFailureClassifier.lastLine(outcome.errors()),
+                    null);
+        }
+        return outcome;
+    }
+
+    /** What the shell of a host runs: POSIX, with the GNU tools. The first argument names the function. */
+    static final class InstallScripts {
+        private InstallScripts() {}
+
+        private static final String PLACES = """
+            set -eu
+            umask 077
+            export LC_ALL=C
+            home=/var/lib/raftkvctl
+            agent=/usr/lib/raftkv-agent
+            single=/usr/local/bin/kvstore
+            unit=$1
+            shift
+            fail() { echo "$1" >&2; exit 1; }
+            refuse() { printf '%s\\n' "$1" "$2" >&2; exit 65; }
+            """;
+
+        /** The service's unit decides which program counts. With the package's unit, a single file wins. */
+        private static final String WHAT_IS_THERE = """
+            starts() {
+                systemctl show --property=ExecStart --value "$unit" | sed -n 's/^{ path=\\([^ ;]*\\).*/\\1/p' | head -n 1
+            }
+            is_single() {
+                case $(starts) in
+                    "$single") ;;
+                    */start-service | '') [ -f "$single" ] && [ ! -L "$single" ] && [ -x "$single" ] ;;
+                    *) false ;;
+                esac
+            }
+            is_deb() { command -v dpkg-query >/dev/null &&
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    '' | not-installed | config-files) return 1 ;;
+                esac; }
+            # Its machine may have crashed while it was installed.
+            is_half_a_deb() { command -v dpkg-query >/dev/null &&
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    half-* | unpacked) ;;
+                    *) return 1 ;;
+                esac; }
+            is_rpm() { command -v rpm >/dev/null && rpm -q raftkv-agent >/dev/null 2>&1; }
+
+            # A hash over all of its code: two builds of one version are two programs. Behind it, a hash of the rest of
+            # its package, which can change alone.
+            mark_of() { # mark_of DIRECTORY KIND [PACKAGE]: of an installation below the directory
+                if [ -d "$1$agent/lib" ]; then code=$(cat "$1$agent"/lib/*.jar | digest); else code=$(digest <"$1$single"); fi
+                case $2 in
+                    deb | rpm) echo "$code-$("rest_of_$2" "$1" "${3:-}" | digest)" ;;
+                    *) echo "$code" ;;
+                esac
+            }
+            digest() { sha256sum | cut -c1-16; }
+            rest_of_deb() {
+                if [ -n "$2" ]; then dpkg-deb -f "$2" Version; else dpkg-query -W -f '${Version}\\n' raftkv-agent; fi
+                cat "$1$agent"/bin/* "$1$agent"/etc/* "$1$agent/setup" "$1"/usr/lib/systemd/system/raftkv.service \\
+                    "$1"/usr/lib/tmpfiles.d/raftkv.conf 2>/dev/null || :
+            }
+            rest_of_rpm() {
+                if [ -n "$2" ]; then rpm -qp --nosignature --qf '%{SHA1HEADER}' "$2"
+                else rpm -q --qf '%{SHA1HEADER}' raftkv-agent
+                fi
+            }
+            installed() {
+                if is_single; then digest <"$single"
+                elif is_half_a_deb || [ ! -x "$agent/bin/raftkv-agent" ]; then :
+                elif is_deb; then mark_of "" deb
+                elif is_rpm; then mark_of "" rpm
+                else mark_of "" tree
+                fi
+            }
+            is_installed() { # is_installed MARK, as Software.has
+                case $(installed) in "$1" | "$1"-*) ;; *) false ;; esac
+            }
+            previous() {
+                before=$(cat "$home/previous" 2>/dev/null) || return 0
+                is_installed "$before" || [ ! -d "$home/$before" ] || echo "$before"
+            }
+            """;
+
+        private static final String BRING = """
+            make_place() { mkdir -p "$home"; }
+            unpack() { # unpack KIND PACKAGE DIRECTORY
+                case $1 in
+                    deb) dpkg-deb -x "$2" "$3" ;;
+                    rpm) rpm2archive - <"$2" | tar -xz -C "$3" ;; # given a file's name, some versions write another file
+                    tree) tar -xzf "$2" -C "$3" ;;
+                    file) install -D -m 755 "$2" "$3$single" ;;
+                esac
+            }
+            take_in() { # take_in KIND NAME: prints the mark of what has come in
+                require_fitting "$1" "$2"
+                rm -rf "$home/part"
+                mkdir -p "$home/part/tree"
+                problems=$(unpack "$1" "$home/incoming" "$home/part/tree" 2>&1) || {
+                    echo "$problems" >&2 # a full disk is known by its words
+                    refuse "$2 cannot be unpacked: $(echo "$problems" | head -n 1)" \\
+                        "the package may be corrupt: download it again"
+                }
+                [ -d "$home/part/tree$agent/lib" ] || [ -e "$home/part/tree$single" ] ||
+                    refuse "$2 does not contain raftkv-agent" "use the raftkv-agent package"
+                case $(uname -m)/$(echo "$home/part/tree$agent"/native/*) in
+                    x86_64/*aarch64* | aarch64/*linux64*)
+                        refuse "$2 was not built for $(uname -m)" "use the package for $(uname -m)" ;;
+                esac
+                require_space "$home/part/tree"
+                echo "$1" >"$home/part/kind"
+                mv "$home/incoming" "$home/part/package"
+                settle "$(mark_of "$home/part/tree" "$1" "$home/part/package")"
+            }
+            require_fitting() { # require_fitting KIND NAME: whether the service would start what is installed like that
+                now=$(starts)
+                case $1/$now in
+                    deb/*)
+                        [ -s /var/lib/dpkg/status ] ||
+                            refuse "$2 is a .deb, but the host is not Debian-based" "use the .rpm"
+                        ! is_rpm || refuse "$2 is a .deb, but the agent was installed from an .rpm" "use the .rpm" ;;
+                    rpm/*)
+                        ! is_deb || refuse "$2 is an .rpm, but the agent was installed from a .deb" "use the .deb"
+                        is_rpm || [ ! -s /var/lib/dpkg/status ] ||
+                            refuse "$2 is an .rpm, but the host is Debian-based" "use the .deb" ;;
+                    file/"$single" | file/*/start-service) ;;
+                    tree/"$single" | file/?*)
+                        refuse "its service '$unit' starts $now, which $2 would not replace" \\
+                            "use a .deb or .rpm package, or the format that is currently installed" ;;
+                esac
+            }
+            require_space() { # require_space TREE
+                needs=$(du -sk "$1" | cut -f1)
+                free=$(df -Pk /usr | awk 'NR == 2 { print $4 }')
+                [ "$free" -gt "$((needs * 3 / 2))" ] ||
+                    refuse "/usr has only $((free / 1024)) MiB left for the agent" "free up disk space: df -h /usr"
+            }
+            settle() { # settle MARK
+                sync -f "$home"
+                rm -rf "${home:?}/$1"
+                mv -T "$home/part" "$home/$1"
+                sync -f "$home"
+                echo "$1"
+            }
+            """;
+
+        /**
+         * Package managers do not keep what they replace. A .deb can be made again of what is installed; an .rpm has to be
+         * found.
+         */
+        private static final String KEEP = """
+            keep() {
+                mark=$(installed)
+                [ -n "$mark" ] && [ ! -d "$home/$mark" ] || return 0
+                rm -rf "$home/part"
+                mkdir -p "$home/part"
+                if is_single; then kind=file && cp "$single" "$home/part/package"
+                elif is_deb; then kind=deb && make_deb "$home/part"
+                elif is_rpm; then kind=rpm && find_rpm "$home/part/package"
+                else kind=tree && keep_tree "$home/part/package"
+                fi
+                echo $kind >"$home/part/kind"
+                settle "$mark" >/dev/null
+            }
+            make_deb() {
+                tree=$1/deb
+                mkdir -p -m 755 "$tree/DEBIAN"
+                # Not all that dpkg lists is there: small systems leave the documentation out.
+                dpkg-query -L raftkv-agent | while read -r path; do
+                    if [ -L "$path" ] || [ -f "$path" ]; then cp -a --parents "$path" "$tree"
+                    elif [ "$path" != /. ] && [ -d "$path" ]; then install -d -m "$(stat -c %a "$path")" "$tree$path"
+                    fi
+                done
+                for script in /var/lib/dpkg/info/raftkv-agent.*; do
+                    case $script in
+                        *.list | *.md5sums) ;;
+                        *) cp -a "$script" "$tree/DEBIAN/${script##*/raftkv-agent.}" ;;
+                    esac
+                done
+                dpkg-query -s raftkv-agent | awk '/^[^ ]/ { skip = /^(Status|Conffiles|Config-Version):/ } !skip' \\
+                    >"$tree/DEBIAN/control"
+                dpkg-deb --root-owner-group -Zgzip -z1 -b "$tree" "$1/package" >/dev/null
+                rm -rf "$tree"
+            }
+            find_rpm() {
+                # Two builds of one version have the same name.
+                identity='%{NEVRA} %{SHA1HEADER}'
+                is=$(rpm -q --qf "$identity" raftkv-agent)
+                find /var/cache/dnf /var/cache/yum /var/cache/zypp /var/cache/PackageKit "$home" \\
+                    -type f \\( -name 'raftkv-agent*.rpm' -o -name package \\) 2>/dev/null | while read -r file; do
+                    [ "$(rpm -qp --qf "$identity" "$file" 2>/dev/null)" != "$is" ] || { cp "$file" "$1"; break; }
+                done
+                [ -e "$1" ] || refuse "rollback would be impossible: the installed ${is% *}.rpm is not on this host" \\
+                    "copy that file to $home on the host, then try again"
+            }
+            keep_tree() {
+                set -- "$1" usr/lib/raftkv-agent
+                for path in usr/bin/raftkv-agent etc/systemd/system/raftkv.service; do
+                    [ ! -e "/$path" ] || set -- "$@" "$path"
+                done
+                package=$1
+                shift
+                tar -cf - -C / "$@" | gzip -1 >"$package"
+            }
+            """;
+
+        /** As the service sees it: its variables come from its unit, and from files that only systemd reads correctly. */
+        private static final String EXAMINE = """
+            environment() { # options of systemd-run, one on each line
+                systemctl show --property=EnvironmentFiles --value "$unit" |
+                    sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\\//--property=EnvironmentFile=-&/p'
+                systemctl show --property=Environment --value "$unit" | sed -n 's/^./--property=Environment=&/p'
+            }
+            as_service() ( # as_service USER COMMAND...
+                user=$1
+                shift
+                IFS='
+            '
+                set -f
+                systemd-run --quiet --pipe --wait --collect $(environment) --setenv=JAVA_OPTS=-Xmx64m \\
+                    --property=User="$user" "$@" </dev/null
+            )
+            complaints() { # complaints PROGRAM FILE [USER]: about that configuration
+                problems=$(as_service "${3:-}" "$1" --config "$2" --validate 2>&1 >/dev/null) ||
+                    echo "${problems:-no error message}" | sed 's/^raftkv-agent: //'
+            }
+            program() { if is_single; then echo "$single"; else echo "$agent/bin/raftkv-agent"; fi; }
+            validate() { # validate FILE
+                # Its user may not be able to read a key that root can read.
+                complaints "$(program)" "$1" "$(systemctl show --property=User --value "$unit")"
+            }
+            settings() { as_service "" "$(program)" --config "$1" --settings 2>/dev/null || :; }
+            configuration() {
+                systemctl show --property=ExecStart --value "$unit" | sed -n 's/.* --config[ =]\\([^ ;]*\\).*/\\1/p' | head -n 1
+            }
+            sign_token() { # sign_token NAME LIFE
+                "$(program)" --help | grep -q '^ *token ' ||
+                    refuse "its agent is too old to sign tokens" "upgrade it, or pass a JWT with --token-file"
+                as_service "" "$(program)" token --config "$(configuration)" --role admin --expires "$2" -- "$1"
+            }
+            examine() { # examine MARK
+                [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
+                tree=$home/$1/tree
+                [ -d "$tree" ] || { mkdir -p "$tree" && unpack "$(cat "$home/$1/kind")" "$home/$1/package" "$tree"; }
+                program=$tree$agent/bin/raftkv-agent
+                [ -e "$program" ] || program=$tree$single
+                "$program" --formats 2>/dev/null </dev/null || "$program" --version </dev/null
+                [ ! -e "$(configuration)" ] || complaints "$program" "$(configuration)"
+                rm -rf "$tree"
+            }
+            """;
+
+        private static final String INSTALL = """
+            # Package managers refuse to run twice. Their locks show here, whoever holds them.
+            busy() {
+                for lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/rpm/.rpm.lock; do
+                    [ ! -e "$lock" ] || awk -v inode="$(stat -c %i "$lock")" \\
+                        '$2 == "POSIX" && split($6, file, ":") && file[3] == inode { print $5 }' /proc/locks
+                done | head -n 1
+            }
+            await_turn() { # await_turn MARK SECONDS
+                [ "$(cat "$home/$1/kind")" = file ] || while pid=$(busy) && [ -n "$pid" ]; do
+                    waited=$((${waited:-0} + 1))
+                    [ "$waited" -le "$2" ] ||
+                        refuse "$(cat "/proc/$pid/comm") (process $pid) has been installing packages for minutes" \\
+                            "wait until it is done, then: raftkvctl op resume"
+                    sleep 1
+                done
+            }
+            exceptions() { # exceptions MARK: to the rules of this host, which installing it would make
+                case $(cat "$home/$1/kind") in
+                    deb) [ -z "$(apt-mark showhold raftkv-agent 2>/dev/null)" ] ||
+                        echo "the hold on raftkv-agent is lifted for this change and restored afterward" ;;
+                    rpm) echo "rpm does not check the package's signature; its SHA-256 was checked after the copy" ;;
+                esac
+            }
+            install_agent() { # install_agent MARK
+                now=$(installed)
+                if ! is_installed "$1"; then
+                    [ -d "$home/$1" ] || fail "no package with checksum $1 was copied to this host"
+                    # Back to the one before leaves nothing to go back to.
+                    [ -z "$now" ] || [ "$(cat "$home/previous" 2>/dev/null)" = "$1" ] || echo "$now" >"$home/previous"
+                    kind=$(cat "$home/$1/kind")
+                    [ "$kind" = file ] || ! is_single || rm "$single"
+                    "install_$kind" "$home/$1" >"$home/log" 2>&1 </dev/null || {
+                        tail -n 5 "$home/log" >&2
+                        fail "the installation failed: $(grep -E '^(E|dpkg|error|rpm):' "$home/log" | head -n 1)"
+                    }
+                    ! command -v systemctl >/dev/null || systemctl daemon-reload
+                fi
+                sync -f "$agent" 2>/dev/null || sync
+            }
+            install_deb() {
+                cp "$1/package" "$home/raftkv-agent.deb"
+                export DEBIAN_FRONTEND=noninteractive
+                case $(dpkg-query -W -f '${db:Status-Status}' raftkv-agent 2>/dev/null) in
+                    half-* | unpacked) dpkg --force-confdef --force-confold --configure raftkv-agent || : ;;
+                esac
+                status=0
+                if command -v apt-get >/dev/null; then # with what it depends on, and behind whoever else installs now
+                    # A hold is meant for updates that nobody asked for, and stands again afterwards.
+                    held=$(apt-mark showhold raftkv-agent)
+                    apt-get install --yes --reinstall --allow-downgrades --no-install-recommends \\
+                        --allow-change-held-packages -o DPkg::Lock::Timeout=300 -o APT::Sandbox::User=root \\
+                        -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \\
+                        "$home/raftkv-agent.deb" || status=$?
+                    [ -z "$held" ] || apt-mark hold raftkv-agent
+                else
+                    dpkg --force-confdef --force-confold --install "$home/raftkv-agent.deb" || status=$?
+                fi
+                rm "$home/raftkv-agent.deb"
+                return $status
+            }
+            install_rpm() {
+                # Java is all that it depends on, and may have come by another way than packages.
+                [ -n "$(command -v java || ls /usr/lib/jvm 2>/dev/null)" ] ||
+                    dnf install --assumeyes java-25-headless ||
+                        dnf install --assumeyes '(java-21-headless or java-17-headless)'
+                # Its digest came over ssh. Some systems refuse what nobody signed.
+                rpm --upgrade --oldpackage --replacepkgs --nodeps --nosignature "$1/package"
+            }
+            install_file() {
+                install -D -m 755 "$1/package" "$single.new"
+                mv -T "$single.new" "$single"
+            }
+            install_tree() {
+                if is_deb; then dpkg --remove raftkv-agent; elif is_rpm; then rpm --erase raftkv-agent; fi
+                rm -rf "$agent"
+                tar -xzf "$1/package" -C /
+                chmod 755 "$agent"
+                [ -e /usr/bin/raftkv-agent ] || ln -s ../lib/raftkv-agent/bin/raftkv-agent /usr/bin/raftkv-agent
+            }
+            remove_agent() {
+                if is_single; then rm "$single"; fi
+                if is_deb; then DEBIAN_FRONTEND=noninteractive dpkg --remove raftkv-agent >/dev/null </dev/null
+                elif is_rpm; then rpm --erase raftkv-agent >/dev/null
+                else rm -rf "$agent" /usr/bin/raftkv-agent
+                fi
+            }
+            tidy() {
+                now=$(installed)
+                before=$(previous)
+                for kept in "$home"/*/; do
+                    case ${kept%/} in
+                        "$home/$now" | "$home/${now%-*}" | "$home/$before") ;;
+                        *) rm -rf "$kept" ;;
+                    esac
+                done
+                rm -f "$home/incoming"
+            }
+            """;
+
+        static final String ALL = PLACES + WHAT_IS_THERE + BRING + KEEP + EXAMINE + INSTALL + "\"$@\"\n";
+    }
+}

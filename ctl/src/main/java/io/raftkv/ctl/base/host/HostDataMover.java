@@ -1,0 +1,117 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.OfflineException;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.datadir.DataLocation;
+import io.raftkv.datadir.DataMove;
+import io.raftkv.datadir.DataMover;
+import io.raftkv.datadir.LocalDataMover;
+import io.raftkv.datadir.MoveProgram;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+
+/**
+ * Moves data directories on a host, by the agent's program there. Where that is missing, or older than this, the host gets
+ * the few classes that it takes, and runs them with its Java.
+ */
+public final class HostDataMover implements DataMover {
+    /** Of this machine, with the rights of this user. */
+    public static final DataMover HERE = HostDataMover::here;
+
+    private static final List<String> PACKAGES = List.of("api", "datadir", "disk", "util");
+
+    /** Root may only run what nobody else could have written. */
+    private static final String BROUGHT = """
+            set -eu
+            umask 077
+            place=$(mktemp -d)
+            trap 'rm -rf -- "$place"' EXIT
+            trap 'exit 1' HUP INT TERM
+            cat >"$place/move.jar"
+            "${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$place/move.jar" io.raftkv.datadir.MoveProgram "$@"
+            """;
+
+    private final Host host;
+    private final OfflineAgentRunner agent;
+
+    HostDataMover(Host host) {
+        this.host = host;
+        this.agent = new OfflineAgentRunner(host, "raftkv-agent", host.usesSudo()).throwaway();
+    }
+
+    private static Optional<Path> here(DataMove move, DataLocation place) throws IOException {
+        try {
+            return LocalDataMover.of(LocalDataMover.FILES).move(move, place);
+        } catch (OfflineException e) {
+            throw OfflineAgentRunner.failure(e);
+        }
+    }
+
+    @Override
+    public Optional<Path> move(DataMove move, DataLocation place) {
+        List<String> kept = new ArrayList<>();
+        List<String> arguments = new ArrayList<>(MoveProgram.arguments(move, place));
+        arguments.add(0, "move");
+        try {
+            agent.run(arguments, kept::add);
+        } catch (CtlException e) {
+            if (!isUnknown(e)) {
+                throw e;
+            }
+            arguments.addAll(0, List.of("sh", "-c", BROUGHT));
+            agent.run(
+                    host.privileged(arguments.toArray(String[]::new))
+                            .reading(HostDataMover::writeProgram)
+                            .within(HostCommand.NO_LIMIT),
+                    kept::add);
+        }
+        return kept.stream().findFirst().map(Path::of);
+    }
+
+    private static boolean isUnknown(CtlException e) {
+        return e.exitCode() == ExitCode.USAGE
+                || e instanceof HostException there && there.problem() == HostProblem.COMMAND_NOT_FOUND;
+    }
+
+    /** From the jar that this program runs from, or from a build that was not packaged. */
+    private static void writeProgram(OutputStream out) throws IOException {
+        Path code = Path.of(URI.create(MoveProgram.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
+        if (Files.isDirectory(code)) {
+            writeProgram(code, out);
+            return;
+        }
+        try (FileSystem jar = FileSystems.newFileSystem(code)) {
+            writeProgram(jar.getPath("/"), out);
+        }
+    }
+
+    private static void writeProgram(Path classes, OutputStream out) throws IOException {
+        try (JarOutputStream jar = new JarOutputStream(out)) {
+            for (String name : PACKAGES) {
+                try (Stream<Path> files =
+                        Files.list(classes.resolve("io/raftkv").resolve(name))) {
+                    for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
+                        jar.putNextEntry(new ZipEntry("io/raftkv/" + name + "/" + file.getFileName()));
+                        Files.copy(file, jar);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.datadir.FileView;
+import io.raftkv.datadir.MountPoints;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The files of a host, through the shell and the GNU tools there: a machine need not have an agent yet. Paths come as
+ * arguments, never within a script.
+ */
+public final class HostFileView implements FileView {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** EX_NOINPUT of sysexits.h: there is none. */
+    private static final int ABSENT = 66;
+
+    /**
+     * {@code test -e} also says no to who may not look. What {@code stat} says is read there, of that program alone and in
+     * its own language: words of a shell or of sudo on the way mean nothing here.
+     */
+    private static final String LOOK = """
+            LC_ALL=C; export LC_ALL
+            problem=$(stat -- "$1" 2>&1 >/dev/null) && exit 0
+            case $problem in *": No such file or directory") exit 66 ;; esac
+            echo "$problem" >&2
+            exit 1
+            """;
+
+    private static final String LINK_TARGET = """
+            [ -L "$1" ] || exit 66
+            readlink -e -- "$1"
+            """;
+
+    /** Blocks and their size, of the file system where the path lies or will lie. */
+    private static final String USABLE = """
+            set -eu
+            there=$1
+            while [ ! -e "$there" ]; do there=$(dirname -- "$there"); done
+            stat -f -c "%a %S" -- "$there"
+            """;
+
+    private static final String USED = "du -s -B1 -- \"$1\" 2>/dev/null; true";
+
+    private static final String HAS_CONTENTS = """
+            directory=$1; shift
+            [ -r "$directory" ] && [ -x "$directory" ] || { echo "it cannot be read" >&2; exit 1; }
+            for path in "$directory"/* "$directory"/.[!.]* "$directory"/..?*; do
+                [ -e "$path" ] || [ -L "$path" ] || continue
+                for name; do [ "${path##*/}" != "$name" ] || continue 2; done
+                exit 0
+            done
+            exit 66
+            """;
+
+    /** The directory without links on the way, a NUL, and what is mounted where. */
+    private static final String MOUNTS = "set -e; readlink -ez -- \"$1\"; cat " + MountPoints.FILE;
+
+    private final Host host;
+
+    public HostFileView(Host host) {
+        this.host = host;
+    }
+
+    @Override
+    public boolean exists(Path path) throws IOException {
+        return ask(LOOK, path, Set.of()).isPresent();
+    }
+
+    @Override
+    public boolean isMountPoint(Path directory) throws IOException {
+        String text = require(MOUNTS, directory);
+        int end = text.indexOf('\0');
+        return MountPoints.parse(text.substring(end + 1)).has(Path.of(text.substring(0, end)));
+    }
+
+    @Override
+    public Optional<Path> linkTarget(Path path) throws IOException {
+        return ask(LINK_TARGET, path, Set.of()).map(String::strip).map(Path::of);
+    }
+
+    @Override
+    public long usableBytes(Path path) throws IOException {
+        String[] blocks = require(USABLE, path).strip().split(" ");
+        return Long.parseLong(blocks[0]) * Long.parseLong(blocks[1]);
+    }
+
+    @Override
+    public long usedBytes(Path directory) throws IOException {
+        String text = require(USED, directory);
+        return text.isBlank() ? 0 : Long.parseLong(text.substring(0, text.indexOf('\t')));
+    }
+
+    @Override
+    public boolean hasContents(Path directory, Set<String> except) throws IOException {
+        return ask(HAS_CONTENTS, directory, except).isPresent();
+    }
+
+    private String require(String script, Path path) throws IOException {
+        return ask(script, path, Set.of()).orElseThrow();
+    }
+
+    /** @return what the script printed; empty when it says that there is none */
+    private Optional<String> ask(String script, Path path, Set<String> names) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("sh", "-c", script, "look at", path.toString()));
+        arguments.addAll(names);
+        CommandOutcome outcome = host.run(HostCommand.of(arguments.toArray(String[]::new))
+                .asRoot(host.usesSudo())
+                .within(TIMEOUT));
+        if (outcome.exitStatus() == ABSENT) {
+            return Optional.empty();
+        }
+        if (!outcome.isSuccess()) {
+            String reason = outcome.errors().strip();
+            throw new IOException(host.node() + ": cannot inspect " + path + ": "
+                    + (reason.isEmpty() ? "exit status " + outcome.exitStatus() : reason));
+        }
+        return Optional.of(outcome.text());
+    }
+}

@@ -1,0 +1,32 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.ctl.base.output.HumanDuration;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+
+/** This machine. */
+final class LocalCommandRunner implements CommandRunner {
+    private final String node;
+
+    /** @param node for messages */
+    LocalCommandRunner(String node) {
+        this.node = node;
+    }
+
+    @Override
+    public CommandExit run(HostCommand command, OutputStream output) {
+        Optional<CommandExit> ending;
+        try {
+            ending = ChildProcess.run(ShellWrapper.wrap(command), command.input(), output, command.timeout());
+        } catch (IOException e) {
+            throw new HostException(
+                    HostProblem.COMMAND_NOT_FOUND, node + ": cannot start " + command.words(), e.getMessage(), e);
+        }
+        return ending.orElseThrow(() -> new HostException(
+                HostProblem.HOST_TIMEOUT,
+                node + ": timed out after " + HumanDuration.of(command.timeout()) + ": " + command.words()
+                        + "; the command was stopped, unless it runs as root",
+                "check what it did before you retry"));
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftkv.ctl.base.host;
+
+import io.raftkv.config.ValueParsers;
+import io.raftkv.ctl.base.context.NodeEntry;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@code raftkv.env} on the host of a node: the variables that its service starts with, and among them its secrets. */
+public final class ServiceEnvFile {
+    public static final String SECRET = "RAFTKV_JWT_SECRET";
+    /** Accepted, but not used. */
+    public static final String SECOND_SECRET = "RAFTKV_JWT_SECRET_ALSO";
+
+    private final RemoteFile file;
+    private final Path directory;
+
+    public ServiceEnvFile(Hosts hosts, NodeEntry node) {
+        this.directory = hosts.service(node).settingsDirectory();
+        this.file =
+                new RemoteFile(hosts.host(node), directory.resolve("raftkv.env").toString());
+    }
+
+    public RemoteFile file() {
+        return file;
+    }
+
+    /** Empty where there is no file. */
+    public String text() {
+        return file.bytesIfAny().map(file::decoded).orElse("");
+    }
+
+    public Optional<String> value(String variable) {
+        return valueIn(text(), variable);
+    }
+
+    /** A file that is there keeps its rights and its other lines. */
+    public void set(String variable, String value) {
+        Optional<String> text = file.bytesIfAny().map(file::decoded);
+        String changed = with(text.orElse(""), variable, Optional.of(value));
+        if (text.isPresent()) {
+            file.followed().write(changed, file.rights());
+        } else if (directory.equals(HostService.PACKAGED_SETTINGS)) {
+            file.write(changed, RemoteFilePermissions.OF_SETTINGS);
+        } else {
+            String owner =
+                    new RemoteFile(file.host(), directory.toString()).rights().owner();
+            file.write(changed, new RemoteFilePermissions("600", owner));
+        }
+    }
+
+    /** As it is written, with its quotes, so that it means the same in another file. The last line that sets it counts. */
+    public static Optional<String> valueIn(String text, String variable) {
+        return text.lines()
+                .filter(line -> sets(line, variable))
+                .map(line -> line.substring(line.indexOf('=') + 1).strip())
+                .reduce((earlier, later) -> later)
+                .filter(value -> !ValueParsers.bare(value).isEmpty());
+    }
+
+    /** @param value empty to take the variable out */
+    public static String with(String text, String variable, Optional<String> value) {
+        if (valueIn(text, variable).equals(value)) {
+            return text;
+        }
+        List<String> lines = new ArrayList<>(
+                text.lines().filter(line -> !sets(line, variable)).toList());
+        value.ifPresent(written -> lines.add(variable + "=" + written));
+        return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    private static boolean sets(String line, String variable) {
+        int equals = line.indexOf('=');
+        return equals > 0 && line.substring(0, equals).strip().equals(variable);
+    }
+}

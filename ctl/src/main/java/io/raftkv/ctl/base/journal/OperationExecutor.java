@@ -1,0 +1,223 @@
+package io.raftkv.ctl.base.journal;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Carries out an operation, or rolls it back. Each journal record is forced to disk before the change that it
+ * announces, or after the one that it reports. So the process may end at any instruction: the next one checks the
+ * proofs.
+ */
+public final class OperationExecutor {
+    private final Procedure procedure;
+    private final LockedOperation journal;
+    private final OperationListener listener;
+    private final BooleanSupplier stopRequested;
+    private final StepPermit permit;
+    private final Clock clock;
+    private OptionalInt failedStep = OptionalInt.empty();
+
+    /**
+     * @param stopRequested asked between steps
+     * @param permit asked before a step that has something to do
+     * @throws CtlException when the steps are not those that the operation began with
+     */
+    public OperationExecutor(
+            Procedure procedure,
+            LockedOperation journal,
+            OperationListener listener,
+            BooleanSupplier stopRequested,
+            StepPermit permit,
+            Clock clock) {
+        this.procedure = procedure;
+        this.journal = journal;
+        this.listener = listener;
+        this.stopRequested = stopRequested;
+        this.permit = permit;
+        this.clock = clock;
+        List<String> begunWith = journal.operation().begun().steps();
+        if (!begunWith.equals(procedure.stepNames())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "operation " + journal.operation().id()
+                            + " was started with different steps than this version would use: "
+                            + begunWith + ", now " + procedure.stepNames() + "; it was started by "
+                            + journal.operation().begun().program(),
+                    "raftkvctl op abort --as-it-stands " + journal.operation().id());
+        }
+    }
+
+    /**
+     * Checks the proofs from the first step on, and carries out every step whose proof does not hold.
+     *
+     * @throws IOException or {@link CtlException} of the step that failed; if no step had any effect, the operation has
+     *     ended as aborted, otherwise it can be resumed
+     */
+    public ExecutionOutcome carryOut() throws IOException {
+        journal.operation().requireOpen();
+        if (journal.operation().aborting()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "operation " + journal.operation().id() + " is being rolled back",
+                    "raftkvctl op abort " + journal.operation().id());
+        }
+        for (int number = 1; number <= procedure.steps().size(); number++) {
+            if (stopRequested.getAsBoolean()) {
+                return ExecutionOutcome.STOPPED;
+            }
+            try {
+                carryOut(number, procedure.steps().get(number - 1));
+            } catch (JournalWriteException e) {
+                throw e;
+            } catch (IOException | RuntimeException e) {
+                endIfWithoutEffect(e);
+                throw e;
+            }
+        }
+        journal.append(new JournalRecord.Ended(OperationOutcome.DONE, null, clock.millis()));
+        return ExecutionOutcome.ENDED;
+    }
+
+    /**
+     * Number of the step that stopped {@link #carryOut}: its action failed, and the journal says so, or the look before
+     * it; empty when that was somebody else's lease, or the journal.
+     */
+    public OptionalInt failedStep() {
+        return failedStep;
+    }
+
+    private void carryOut(int number, Step step) throws IOException {
+        listener.examined(number, step.name());
+        if (isDoneOrElseReady(number, step)) {
+            if (journal.operation().steps().get(number - 1).progress() != StepPhase.DONE) {
+                journal.append(new JournalRecord.Done(number, true, clock.millis()));
+            }
+            listener.found(number, step.name());
+            return;
+        }
+        permit.require(number, step);
+        journal.append(new JournalRecord.Intended(number, clock.millis()));
+        ProgressListener progress = listener.started(number, step.name());
+        try {
+            act(step, progress);
+        } catch (IOException | RuntimeException e) {
+            recordFailure(number, e);
+            failedStep = OptionalInt.of(number);
+            listener.failed(number, step.name());
+            throw e;
+        }
+        journal.append(new JournalRecord.Done(number, false, clock.millis()));
+        listener.done(number, step.name());
+    }
+
+    /** @return whether it is done already; when not, it can be begun */
+    private boolean isDoneOrElseReady(int number, Step step) throws IOException {
+        try {
+            if (step.isProven()) {
+                return true;
+            }
+            step.requireReady();
+            return false;
+        } catch (IOException | RuntimeException e) {
+            failedStep = OptionalInt.of(number);
+            throw e;
+        }
+    }
+
+    /** An action that failed may have had its effect, and one that did not may lack it: the proof decides. */
+    private static void act(Step step, ProgressListener progress) throws IOException {
+        try {
+            step.act(progress);
+        } catch (IOException | RuntimeException e) {
+            if (isProven(step, e)) {
+                return;
+            }
+            throw e;
+        }
+        if (!step.isProven()) {
+            throw new CtlException(
+                    ExitCode.FAILURE, step.name() + ": the step ran, but did not have the expected effect");
+        }
+    }
+
+    private static boolean isProven(Step step, Exception failure) {
+        try {
+            return step.isProven();
+        } catch (IOException | RuntimeException e) {
+            failure.addSuppressed(e);
+            return false;
+        }
+    }
+
+    private void endIfWithoutEffect(Exception failure) throws IOException {
+        boolean early = procedure.steps().stream().anyMatch(Step::isBegunEarly);
+        if (journal.operation().isWithoutEffect() && !early) {
+            String remark = "nothing was changed: " + ErrorMessages.of(failure);
+            journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, remark, clock.millis()));
+        }
+    }
+
+    /**
+     * Rolls back whatever may have had an effect, last step first.
+     *
+     * @throws IOException or {@link CtlException} of the undo that failed; steps before that one were not touched, and
+     *     the abort can be repeated
+     */
+    public ExecutionOutcome takeBack(OperatorIdentity operator) throws IOException {
+        journal.operation().requireOpen();
+        if (!journal.operation().aborting()) {
+            journal.append(new JournalRecord.AbortBegun(operator, clock.millis()));
+        }
+        for (int number = procedure.steps().size(); number >= 1; number--) {
+            if (!isToBeUndone(number)) {
+                continue;
+            }
+            if (stopRequested.getAsBoolean()) {
+                return ExecutionOutcome.STOPPED;
+            }
+            takeBack(number, procedure.steps().get(number - 1));
+        }
+        journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, null, clock.millis()));
+        return ExecutionOutcome.ENDED;
+    }
+
+    private boolean isToBeUndone(int number) {
+        StepState state = journal.operation().steps().get(number - 1);
+        boolean open = state.progress() != StepPhase.UNDONE && state.progress() != StepPhase.NOT_UNDONE;
+        return state.isToBeUndone() || open && procedure.steps().get(number - 1).isBegunEarly();
+    }
+
+    private void takeBack(int number, Step step) throws IOException {
+        permit.require(number, step);
+        ProgressListener progress = listener.started(number, "roll back: " + step.name());
+        UndoResult result;
+        try {
+            result = step.undo(progress);
+        } catch (IOException | RuntimeException e) {
+            recordFailure(number, e);
+            listener.failed(number, "roll back: " + step.name());
+            throw e;
+        }
+        Optional<String> remark = result.remark();
+        journal.append(new JournalRecord.Undone(number, result.undone(), remark.orElse(null), clock.millis()));
+        listener.undone(number, step.name(), result);
+    }
+
+    private void recordFailure(int number, Exception e) throws JournalWriteException {
+        ExitCode code = e instanceof CtlException known ? known.exitCode() : ExitCode.FAILURE;
+        String error = ErrorMessages.of(e);
+        try {
+            journal.append(new JournalRecord.Failed(number, error, code.value(), clock.millis()));
+        } catch (JournalWriteException unwritten) {
+            unwritten.addSuppressed(e);
+            throw unwritten;
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.raftkv.ctl.base.output;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The result of one command, before anybody decided how to print it.
+ *
+ * <p>{@code data} is what programs read: any value that {@link io.raftkv.api.Json} can map to an object. The text is
+ * what people read: lines and tables in order. The names are for {@code -o name}, one per line.
+ */
+public final class CommandReport {
+    /** Longer lines are hard to read, however wide the terminal is. */
+    private static final int PAGE_COLUMNS = 120;
+
+    private final String kind;
+    private final Object data;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
+
+    private CommandReport(String kind, Object data) {
+        this.kind = Objects.requireNonNull(kind, "kind");
+        this.data = Objects.requireNonNull(data, "data");
+    }
+
+    /** @param kind of the result, e.g. {@code ClusterStatus}; with {@code data} the stable interface for programs */
+    public static CommandReport of(String kind, Object data) {
+        return new CommandReport(kind, data);
+    }
+
+    /** One line of text for people; pieces are joined as they are. */
+    public CommandReport line(Object... pieces) {
+        parts.add(new Line(cells(pieces)));
+        return this;
+    }
+
+    private static List<Cell> cells(Object... pieces) {
+        return Arrays.stream(pieces)
+                .map(piece -> piece instanceof Cell made ? made : Cell.of(piece))
+                .toList();
+    }
+
+    /**
+     * As {@link #line}, of words: a terminal gets it in lines that fit. Elsewhere it stays whole, so that a search finds
+     * it.
+     *
+     * @param indent of all lines but the first
+     */
+    public CommandReport sentence(int indent, Object... pieces) {
+        parts.add(new Prose(indent, Integer.MAX_VALUE, cells(pieces)));
+        return this;
+    }
+
+    /** Part of a page that is to be read, wherever it is printed. */
+    public CommandReport paragraph(int indent, String text) {
+        parts.add(new Prose(indent, PAGE_COLUMNS, cells(text)));
+        return this;
+    }
+
+    /** @param level 1 for the title, 2 for a section; it matters in Markdown only */
+    public CommandReport heading(int level, String text) {
+        parts.add(new Heading(level, Cell.of(text, TextStyle.STRONG)));
+        return this;
+    }
+
+    /** One item of a list. */
+    public CommandReport item(Object... pieces) {
+        parts.add(new Item(cells(pieces)));
+        return this;
+    }
+
+    public CommandReport table(Table table) {
+        parts.add(new Rows(table, ""));
+        return this;
+    }
+
+    /**
+     * @param ofNothing replaces the headings if there are no rows, so that a script that skips the first line skips it,
+     *     too
+     */
+    public CommandReport table(Table table, String ofNothing) {
+        parts.add(new Rows(table, ofNothing));
+        return this;
+    }
+
+    public CommandReport name(String name) {
+        names.add(name);
+        return this;
+    }
+
+    public CommandReport names(List<String> more) {
+        names.addAll(more);
+        return this;
+    }
+
+    String kind() {
+        return kind;
+    }
+
+    Object data() {
+        return data;
+    }
+
+    List<String> names() {
+        return names;
+    }
+
+    /** @param columns of the terminal, asked at most once */
+    List<String> text(boolean wide, Palette palette, IntSupplier columns) {
+        boolean breaks = parts.stream()
+                .anyMatch(part -> part instanceof Prose
+                        || part instanceof Item
+                        || part instanceof Rows rows && !rows.table().spare.isEmpty());
+        RenderOptions page = new RenderOptions(wide, palette, breaks ? columns.getAsInt() : Integer.MAX_VALUE);
+        List<String> lines = new ArrayList<>();
+        for (Part part : parts) {
+            part.addTo(lines, page);
+        }
+        return lines;
+    }
+
+    /** Each part is a block of its own, except that items form one list. */
+    List<String> markdown() {
+        List<String> lines = new ArrayList<>();
+        Part previous = null;
+        for (Part part : parts) {
+            List<String> block = part.markdown();
+            if (!block.equals(List.of(""))) {
+                if (previous != null && !(previous instanceof Item && part instanceof Item)) {
+                    lines.add("");
+                }
+                lines.addAll(block);
+                previous = part;
+            }
+        }
+        return lines;
+    }
+
+    private static String escaped(List<Cell> pieces) {
+        return Markdown.escape(pieces.stream().map(Cell::text).collect(Collectors.joining()));
+    }
+
+    record RenderOptions(boolean wide, Palette palette, int columns) {}
+
+    private sealed interface Part {
+        void addTo(List<String> lines, RenderOptions page);
+
+        List<String> markdown();
+    }
+
+    private record Heading(int level, Cell text) implements Part {
+        @Override
+        public void addTo(List<String> lines, RenderOptions page) {
+            new Line(List.of(text)).addTo(lines, page);
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of("#".repeat(level) + " " + Markdown.escape(text.text()));
+        }
+    }
+
+    private record Item(List<Cell> pieces) implements Part {
+        @Override
+        public void addTo(List<String> lines, RenderOptions page) {
+            List<Cell> marked = new ArrayList<>(cells("- "));
+            marked.addAll(pieces);
+            new Prose(2, Integer.MAX_VALUE, marked).addTo(lines, page);
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of("- " + escaped(pieces));
+        }
+    }
+
+    private record Line(List<Cell> pieces) implements Part {
+        @Override
+        public void addTo(List<String> lines, RenderOptions page) {
+            StringBuilder line = new StringBuilder();
+            pieces.forEach(piece -> line.append(page.palette().paint(piece.text(), piece.style())));
+            lines.add(line.toString());
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of(escaped(pieces));
+        }
+    }
+
+    private record Prose(int indent, int columnsMax, List<Cell> pieces) implements Part {
+        @Override
+        public void addTo(List<String> lines, RenderOptions page) {
+            int columns = Math.min(columnsMax, page.columns());
+            StringBuilder line = new StringBuilder();
+            int used = 0;
+            for (Cell piece : pieces) {
+                StringBuilder fitting = new StringBuilder();
+                for (String word : piece.text().split("(?<=\\S )(?=\\S)")) {
+                    if (used > indent && used + DisplayWidth.of(word.stripTrailing()) > columns) {
+                        String whole = fitting.toString().stripTrailing();
+                        lines.add(line + page.palette().paint(whole, piece.style()));
+                        line = new StringBuilder(" ".repeat(indent));
+                        fitting = new StringBuilder();
+                        used = indent;
+                    }
+                    fitting.append(word);
+                    used += DisplayWidth.of(word);
+                }
+                line.append(page.palette().paint(fitting.toString(), piece.style()));
+            }
+            lines.add(line.toString());
+        }
+
+        @Override
+        public List<String> markdown() {
+            return List.of(escaped(pieces));
+        }
+    }
+
+    private record Rows(Table table, String ofNothing) implements Part {
+        @Override
+        public void addTo(List<String> lines, RenderOptions page) {
+            boolean nothing = table.isEmpty() && !ofNothing.isEmpty();
+            lines.addAll(nothing ? List.of(ofNothing) : table.lines(page));
+        }
+
+        @Override
+        public List<String> markdown() {
+            return table.isEmpty() && !ofNothing.isEmpty() ? List.of(Markdown.escape(ofNothing)) : table.markdown();
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.raftkv.ctl.base.output;
+
+import io.raftkv.api.ExitCode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The time between {@code --since} and {@code --until}. Each is a {@link HumanTime}, {@code now}, or a whole day. A time
+ * of day is read together with the other end, so that {@code --since 23:00 --until 01:00} is one night.
+ *
+ * @param until exclusive
+ */
+public record TimeRange(Instant since, Instant until) {
+    /** For the help of both options. */
+    public static final String FORMS =
+            "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
+
+    /** Two times of day that are further apart across midnight were more likely typed in the wrong order. */
+    private static final Duration NIGHT_MAX = Duration.ofHours(18);
+
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?|\\d\\d?\\.\\d\\d?\\.\\d{4}");
+
+    /**
+     * @param since as typed; {@code null} for {@code usual} before the end
+     * @param until as typed; {@code null} for now
+     * @return a stretch that ends now at the latest
+     * @throws CtlException for a text that is no time, and if the stretch is empty
+     */
+    public static TimeRange parse(String since, String until, Duration usual, Instant now, ZoneId zone) {
+        TimeRange asked = until == null
+                ? new TimeRange(since == null ? now.minus(usual) : start(since, now, zone), now)
+                : closed(since, until, usual, now, zone);
+        if (asked.since.isAfter(now)) {
+            throw new CtlException(ExitCode.USAGE, "--since is in the future: " + words(asked.since, zone));
+        }
+        if (!asked.until.isAfter(asked.since)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--until (" + words(asked.until, zone) + ") must be later than --since (" + words(asked.since, zone)
+                            + ")");
+        }
+        return asked.until.isAfter(now) ? new TimeRange(asked.since, now) : asked;
+    }
+
+    /** {@code --since} of a stretch without an end. */
+    public static Instant start(String since, Instant now, ZoneId zone) {
+        return read(
+                "--since",
+                () -> TimeOfDay.in(since, zone)
+                        .map(time -> time.lastUntil(now).toInstant())
+                        .or(() -> day(since, now, zone)
+                                .map(day -> day.atStartOfDay(zone).toInstant()))
+                        .orElseGet(() -> moment(since, now, zone)));
+    }
+
+    private static Instant end(String until, Instant now, ZoneId zone) {
+        return read(
+                "--until",
+                () -> TimeOfDay.in(until, zone)
+                        .map(time -> late(time.lastUntil(now)))
+                        .or(() -> day(until, now, zone)
+                                .map(day -> day.plusDays(1).atStartOfDay(zone).toInstant()))
+                        .orElseGet(() -> moment(until, now, zone)));
+    }
+
+    private static TimeRange closed(String since, String until, Duration usual, Instant now, ZoneId zone) {
+        Instant end = end(until, now, zone);
+        if (since == null) {
+            return new TimeRange((end.isAfter(now) ? now : end).minus(usual), end);
+        }
+        Optional<TimeOfDay> first = TimeOfDay.in(since, zone);
+        Optional<TimeOfDay> last = TimeOfDay.in(until, zone);
+        if (first.isPresent() && last.isPresent()) {
+            return between(first.get(), last.get(), now);
+        }
+        Instant start = start(since, first.isPresent() && end.isBefore(now) ? end : now, zone);
+        boolean age = HumanTime.isAge(since);
+        return new TimeRange(
+                start, last.isEmpty() || age ? end : late(last.get().firstAfter(start)));
+    }
+
+    /** The stretch that is under way, if it ends today; else the last one that is over. */
+    private static TimeRange between(TimeOfDay first, TimeOfDay last, Instant now) {
+        ZonedDateTime start = first.lastUntil(now);
+        ZonedDateTime end = last.firstAfter(start.toInstant());
+        if (end.toLocalDate().isAfter(LocalDate.ofInstant(now, last.zone()))) {
+            start = first.on(start.toLocalDate().minusDays(1));
+            end = last.firstAfter(start.toInstant());
+        }
+        if (!last.time().isAfter(first.time()) && Duration.between(start, end).compareTo(NIGHT_MAX) > 0) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--until (" + last.time() + ") must be later than --since (" + first.time() + ")",
+                    "if the period spans two days, specify the first day: --since \"yesterday " + first.time() + "\"");
+        }
+        return new TimeRange(start.toInstant(), late(end));
+    }
+
+    /** When the clocks go back, a stretch covers an hour that comes twice both times. */
+    private static Instant late(ZonedDateTime end) {
+        return end.withLaterOffsetAtOverlap().toInstant();
+    }
+
+    private static Optional<LocalDate> day(String text, Instant now, ZoneId zone) {
+        String given = text.strip().toLowerCase(Locale.ROOT);
+        if (given.equals("today") || given.equals("yesterday")) {
+            return Optional.of(LocalDate.ofInstant(now, zone).minusDays(given.equals("today") ? 0 : 1));
+        }
+        if (!DATE.matcher(given).matches()) {
+            return Optional.empty();
+        }
+        String[] parts = given.split("[-.]");
+        int year = given.contains("-") ? 0 : 2;
+        try {
+            return Optional.of(LocalDate.of(
+                    Integer.parseInt(parts[year]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2 - year])));
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("'" + given + "' is not a valid date", e);
+        }
+    }
+
+    private static Instant moment(String text, Instant now, ZoneId zone) {
+        return text.strip().equalsIgnoreCase("now") ? now : HumanTime.parse(text, now, zone);
+    }
+
+    private static Instant read(String option, Supplier<Instant> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, option + ": " + e.getMessage(), null, e);
+        }
+    }
+
+    private static String words(Instant time, ZoneId zone) {
+        return DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").format(time.atZone(zone));
+    }
+
+    public Duration length() {
+        return Duration.between(since, until);
+    }
+
+    public boolean contains(Instant time) {
+        return !time.isBefore(since) && time.isBefore(until);
+    }
+
+    /** {@code 02:00}, {@code 2am} or {@code 02:00 UTC}. */
+    private record TimeOfDay(LocalTime time, ZoneId zone) {
+        private static final Pattern FORM = Pattern.compile(
+                "(?i)([01]?\\d|2[0-3])(?::([0-5]\\d)(?::([0-5]\\d))?)? *(?:([ap])\\.?m\\.?)? *(z|utc|gmt)?");
+
+        static Optional<TimeOfDay> in(String text, ZoneId zone) {
+            Matcher parts = FORM.matcher(text.strip());
+            if (!parts.matches() || (parts.group(2) == null && parts.group(4) == null)) {
+                return Optional.empty();
+            }
+            int hour = Integer.parseInt(parts.group(1));
+            if (parts.group(4) != null) {
+                hour = hour % 12 + (parts.group(4).equalsIgnoreCase("p") ? 12 : 0);
+            }
+            LocalTime time = LocalTime.of(hour, number(parts.group(2)), number(parts.group(3)));
+            return Optional.of(new TimeOfDay(time, parts.group(5) == null ? zone : ZoneOffset.UTC));
+        }
+
+        private static int number(String digits) {
+            return digits == null ? 0 : Integer.parseInt(digits);
+        }
+
+        ZonedDateTime on(LocalDate day) {
+            ZonedDateTime moment = ZonedDateTime.of(day, time, zone);
+            boolean skipped = !moment.toLocalTime().equals(time);
+            // In the hour that the clocks skip, every time is the moment of the change.
+            return skipped
+                    ? zone.getRules()
+                            .getTransition(day.atTime(time))
+                            .getInstant()
+                            .atZone(zone)
+                    : moment;
+        }
+
+        ZonedDateTime lastUntil(Instant limit) {
+            LocalDate day = LocalDate.ofInstant(limit, zone);
+            return on(day).toInstant().isAfter(limit) ? on(day.minusDays(1)) : on(day);
+        }
+
+        ZonedDateTime firstAfter(Instant limit) {
+            LocalDate day = LocalDate.ofInstant(limit, zone);
+            boolean later = time.isAfter(LocalTime.ofInstant(limit, zone));
+            return on(later ? day : day.plusDays(1));
+        }
+    }
+}

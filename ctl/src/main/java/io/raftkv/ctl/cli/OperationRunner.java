@@ -1,0 +1,246 @@
+package io.raftkv.ctl.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.RunningNodeUnreachableException;
+import io.raftkv.ctl.base.context.StateDirectory;
+import io.raftkv.ctl.base.journal.ExecutionOutcome;
+import io.raftkv.ctl.base.journal.JournalRecord;
+import io.raftkv.ctl.base.journal.JournalRetention;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationExecutor;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationOutcome;
+import io.raftkv.ctl.base.journal.OperationStore;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.StepPhase;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.GracefulStopHandler;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** How a command carries out a procedure: journalled, shown step by step, with a hint on how to continue. */
+public final class OperationRunner {
+    private final Invocation invocation;
+    private final Output output;
+    private final OperationStore store;
+    private final OperatorIdentity operator;
+
+    public OperationRunner(Invocation invocation) {
+        this.invocation = invocation;
+        this.output = invocation.output();
+        this.store = store(invocation.environment());
+        this.operator = OperatorIdentity.of(invocation.environment());
+    }
+
+    public static OperationStore store(Map<String, String> environment) {
+        Path directory = StateDirectory.of(environment).resolve("ops");
+        return new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), JournalRetention.DEFAULT);
+    }
+
+    public OperationStore store() {
+        return store;
+    }
+
+    /** Begins a procedure, and returns when it is done. */
+    public Operation carryOut(OperationKind kind, Procedure procedure, String id) throws IOException {
+        try (OperationLeaseGuard lease = lease(kind, id, procedure.title(), procedure.parameters())) {
+            store.requireFree(procedure.subject());
+            lease.require(1, procedure.steps().get(0));
+            try (LockedOperation open =
+                    store.begin(procedure, id, invocation.context().name(), operator, CtlVersion.text())) {
+                output.detail("operation " + id + ": " + procedure.title());
+                return run(kind, procedure, open, lease);
+            }
+        }
+    }
+
+    /** The same under an id of its own; prints the result. */
+    public void carryOutAndPrint(OperationKind kind, Procedure procedure) throws IOException {
+        output.print(kind.report(carryOut(kind, procedure, store.freeId())));
+    }
+
+    private OperationLeaseGuard lease(OperationKind kind, String id, String title, JsonNode parameters) {
+        invocation.operation(id);
+        return new OperationLeaseGuard(invocation, kind.lease(parameters), id, title);
+    }
+
+    private OperationLeaseGuard lease(OperationKind kind, Operation operation) {
+        return lease(
+                kind,
+                operation.id(),
+                operation.begun().title(),
+                operation.begun().parameters());
+    }
+
+    /** Resumes an interrupted operation; does nothing for one that is already done. */
+    public Operation resume(OperationKind kind, LockedOperation open) throws IOException {
+        if (hasEndedAs(OperationOutcome.DONE, open)) {
+            leftLease(open.operation());
+            output.done("operation " + open.operation().id() + " is already done");
+            kind.tidy(open.operation());
+            return open.operation();
+        }
+        Procedure procedure = kind.rebuild(open.operation());
+        open.append(new JournalRecord.Resumed(operator, System.currentTimeMillis()));
+        try (OperationLeaseGuard lease = lease(kind, open.operation())) {
+            lease.reclaim();
+            return run(kind, procedure, open, lease);
+        }
+    }
+
+    private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, OperationLeaseGuard lease)
+            throws IOException {
+        String id = open.operation().id();
+        Operation found = open.operation();
+        try (GracefulStopHandler stop = new GracefulStopHandler(output);
+                OperationProgress progress = new OperationProgress(output)) {
+            OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
+            try {
+                requireEnded(run.carryOut(), id, "resume");
+            } catch (IOException | RuntimeException e) {
+                OptionalInt failed = run.failedStep();
+                if (failed.isPresent() && isTakenBack(kind, found, open.operation(), failed.getAsInt(), e)) {
+                    Optional<CtlException> halfWay = takeBack(run, open, failed.getAsInt(), e);
+                    if (halfWay.isPresent()) {
+                        throw halfWay.get();
+                    }
+                }
+                throw e;
+            }
+        } catch (IOException | RuntimeException e) {
+            sayHowToGoOn(open.operation(), open.operation().aborting(), e);
+            throw e;
+        }
+        tidy(kind, open.operation());
+        return open.operation();
+    }
+
+    /** Only empty directories are left to clean up: no reason to report a finished operation as failed. */
+    private void tidy(OperationKind kind, Operation done) {
+        try {
+            kind.tidy(done);
+        } catch (IOException | CtlException e) {
+            output.warn("cleanup failed (" + ErrorMessages.of(e) + "); try again: raftkvctl op resume " + done.id());
+        }
+    }
+
+    /**
+     * An operation that merely could not check something, because a host is away for a moment or an agent runs, can be
+     * resumed. Only an operation that has just stopped the nodes is rolled back, so that they run again. Nothing is
+     * rolled back that may be serving clients unseen.
+     */
+    private static boolean isTakenBack(
+            OperationKind kind, Operation found, Operation now, int failed, Exception because) {
+        boolean acted = now.steps().get(failed - 1).progress() == StepPhase.FAILED;
+        boolean inUse = because instanceof CtlException known && known.exitCode() == ExitCode.LOCKED;
+        boolean justStopped = found.isWithoutEffect() && kind.hasStopped(now);
+        return now.ended().isEmpty()
+                && !(because instanceof RunningNodeUnreachableException)
+                && (acted || justStopped && !inUse)
+                && kind.isTakenBackAfter(found, failed);
+    }
+
+    /** @return how that ended, when more than the failed step had been begun; else its reason says it all */
+    private Optional<CtlException> takeBack(OperationExecutor run, LockedOperation open, int failed, Exception because)
+            throws IOException {
+        boolean halfWay =
+                open.operation().steps().stream().anyMatch(step -> step.mayHaveActed() && step.number() != failed);
+        output.say("this step failed: " + ErrorMessages.of(because));
+        output.say("rolling back the operation");
+        try {
+            requireEnded(run.takeBack(operator), open.operation().id(), "abort");
+        } catch (IOException | RuntimeException e) {
+            e.addSuppressed(because);
+            throw e;
+        }
+        if (!halfWay) {
+            return Optional.empty();
+        }
+        return Optional.of(new CtlException(
+                ExitCode.ROLLED_BACK,
+                ErrorMessages.of(because) + "; all changes were rolled back",
+                because instanceof CtlException known ? known.remedy().orElse(null) : null,
+                because));
+    }
+
+    /** Rolls it back; does nothing if that was already done. */
+    public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
+        String id = open.operation().id();
+        if (hasEndedAs(OperationOutcome.ABORTED, open)) {
+            leftLease(open.operation());
+            output.done("operation " + id + " was already aborted");
+            return open.operation();
+        }
+        Procedure procedure = kind.rebuild(open.operation());
+        try (GracefulStopHandler stop = new GracefulStopHandler(output);
+                OperationProgress progress = new OperationProgress(output);
+                OperationLeaseGuard lease = lease(kind, open.operation())) {
+            lease.reclaim();
+            OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
+            requireEnded(run.takeBack(operator), id, "abort");
+        } catch (IOException | RuntimeException e) {
+            sayHowToGoOn(open.operation(), true, e);
+            throw e;
+        }
+        return open.operation();
+    }
+
+    /** Ends it, and leaves everything as it is. */
+    public Operation giveUp(LockedOperation open) throws IOException {
+        leftLease(open.operation());
+        if (!hasEndedAs(OperationOutcome.FAILED, open)) {
+            String remark = "given up as it was, by " + operator.words();
+            open.append(new JournalRecord.Ended(OperationOutcome.FAILED, remark, System.currentTimeMillis()));
+        }
+        return open.operation();
+    }
+
+    /** Releases the lease that a process may have left if it was killed after its operation had ended. */
+    private void leftLease(Operation operation) {
+        invocation.operation(operation.id());
+        try (OperationLeaseGuard lease = new OperationLeaseGuard(
+                invocation, LeasePolicy.WHOLE, operation.id(), operation.begun().title())) {
+            lease.reclaim();
+        }
+    }
+
+    /** @throws CtlException when it ended in another way */
+    private static boolean hasEndedAs(OperationOutcome ending, LockedOperation open) {
+        if (open.operation().ended().filter(ended -> ended.as() == ending).isPresent()) {
+            return true;
+        }
+        open.operation().requireOpen();
+        return false;
+    }
+
+    /** An interruption says that itself. */
+    private void sayHowToGoOn(Operation operation, boolean aborting, Exception because) {
+        if (operation.ended().isEmpty() && CtlException.exitCodeOf(because) != ExitCode.INTERRUPTED) {
+            String id = operation.id();
+            String state = aborting
+                    ? " is not rolled back; try again: "
+                    : " is not finished; resume: raftkvctl op resume " + id + "   roll back: ";
+            output.say("operation " + id + state + "raftkvctl op abort " + id);
+        }
+    }
+
+    private static void requireEnded(ExecutionOutcome outcome, String id, String verb) {
+        if (outcome == ExecutionOutcome.STOPPED) {
+            throw new CtlException(
+                    ExitCode.INTERRUPTED,
+                    "stopped between two steps",
+                    "raftkvctl op " + verb + " " + id + (verb.equals("resume") ? ", or raftkvctl op abort " + id : ""));
+        }
+    }
+}

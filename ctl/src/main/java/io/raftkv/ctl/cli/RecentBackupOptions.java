@@ -1,0 +1,91 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** For changes that could go wrong: a verified backup that is young enough, or one that is made first. */
+public final class RecentBackupOptions {
+    private static final Duration AGE_MAX = Duration.ofDays(1);
+
+    @Mixin
+    private RepositoryOption repository;
+
+    @Option(
+            names = "--backup-age",
+            paramLabel = "TIME",
+            description = "Maximum age of the last verified backup (default: 1d). If there is no such backup, one"
+                    + " is created first.")
+    private String age;
+
+    @Option(names = "--no-backup", description = "Do not require a recent backup.")
+    private boolean none;
+
+    /** Backs up what was written since the last backup, or everything where the nodes no longer have that. */
+    public static void continueChain(Invocation invocation, NamedRepository location) throws IOException {
+        make(invocation, location, "--incremental");
+    }
+
+    /** Its report belongs to the conversation: the result of the command is another one. */
+    static void make(Invocation invocation, NamedRepository location, String... options) throws IOException {
+        List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
+        line.addAll(List.of(options));
+        CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
+        try (Invocation aside = invocation.aside()) {
+            ExitCode code = create.run(aside);
+            if (code != ExitCode.OK) {
+                throw new CtlException(code, "the backup failed, so the operation was not started");
+            }
+        }
+    }
+
+    /** @return empty when there is one already, or none is wanted */
+    public Optional<RequiredBackup> need(Invocation invocation, ClusterStatus status) throws IOException {
+        if (none) {
+            return Optional.empty();
+        }
+        NamedRepository location;
+        try {
+            location = repository.location(invocation);
+        } catch (CtlException e) {
+            throw new CtlException(
+                    e.exitCode(),
+                    "this operation requires a backup: " + e.getMessage(),
+                    e.remedy()
+                            .map(words -> words + "; to continue without a backup: --no-backup")
+                            .orElse("--no-backup"),
+                    e);
+        }
+        Duration atMost = ageMax();
+        Optional<CatalogEntry> newest =
+                CatalogEntry.newest(RepositoryOption.open(invocation, location).proven().stream()
+                        .filter(entry -> entry.clusterId().equals(status.clusterId()))
+                        .toList());
+        if (newest.isEmpty()) {
+            return Optional.of(new RequiredBackup(location, "it has no verified backup of this cluster"));
+        }
+        Duration old = Duration.between(newest.get().backupId().begun(), Instant.now());
+        return old.compareTo(atMost) <= 0
+                ? Optional.empty()
+                : Optional.of(new RequiredBackup(location, "its newest backup is " + HumanDuration.of(old) + " old"));
+    }
+
+    private Duration ageMax() {
+        try {
+            return age == null ? AGE_MAX : HumanDuration.parse(age);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "--backup-age: " + e.getMessage(), null, e);
+        }
+    }
+}

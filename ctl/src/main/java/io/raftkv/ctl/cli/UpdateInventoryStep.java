@@ -1,0 +1,88 @@
+package io.raftkv.ctl.cli;
+
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes the inventory and the endpoints of a context follow its cluster. A context that still names lost nodes would be
+ * reported as degraded forever.
+ *
+ * @param context its name
+ * @param come nodes that are in the cluster now
+ * @param gone ids of those that are not any more
+ */
+public record UpdateInventoryStep(
+        String name, Invocation invocation, String context, List<NodeEntry> come, List<String> gone) implements Step {
+    public UpdateInventoryStep {
+        come = List.copyOf(come);
+        gone = List.copyOf(gone);
+    }
+
+    /** A context that no file has, such as that of {@code --endpoints}, has nothing to change. */
+    @Override
+    public boolean isProven() {
+        return stored().map(known -> known.nodes().containsAll(come)
+                        && known.nodes().stream().noneMatch(node -> gone.contains(node.id())))
+                .orElse(true);
+    }
+
+    private Optional<Context> stored() {
+        return invocation.contextStore().contexts().stream()
+                .filter(each -> each.name().equals(context))
+                .findFirst();
+    }
+
+    @Override
+    public void act(ProgressListener listener) {
+        change(come, gone);
+    }
+
+    private void change(List<NodeEntry> added, List<String> removed) {
+        Context known = stored().orElseThrow();
+        List<NodeEntry> nodes = new ArrayList<>(known.nodes());
+        List<String> endpoints = new ArrayList<>(known.endpoints());
+        for (NodeEntry node : known.nodes()) {
+            if (removed.contains(node.id())) {
+                nodes.remove(node);
+                endpoints.removeIf(url -> isSame(url, node.http()));
+            }
+        }
+        for (NodeEntry node : added) {
+            nodes.removeIf(each -> each.id().equals(node.id()));
+            nodes.add(node);
+            if (endpoints.stream().noneMatch(url -> isSame(url, node.http()))) {
+                endpoints.add(node.http());
+            }
+        }
+        if (endpoints.isEmpty()) {
+            nodes.forEach(node -> endpoints.add(node.http()));
+        }
+        invocation
+                .contextStore()
+                .writable()
+                .with(known.withEndpoints(endpoints).withNodes(nodes))
+                .save();
+    }
+
+    private static boolean isSame(String url, String other) {
+        return Endpoint.parse(url).equals(Endpoint.parse(other));
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) {
+        if (stored().isPresent()) {
+            change(List.of(), come.stream().map(NodeEntry::id).toList());
+        }
+        return gone.isEmpty()
+                ? UndoResult.UNDONE
+                : UndoResult.impossible(
+                        "add " + String.join(", ", gone) + " again with raftkvctl context add --replace");
+    }
+}

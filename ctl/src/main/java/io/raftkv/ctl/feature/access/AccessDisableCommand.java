@@ -1,0 +1,82 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl access disable}. */
+@Command(
+        name = "disable",
+        description = {
+            "Disable TLS and authentication on a running cluster.",
+            "The certificates, the JWT secret and the tokens are kept so that you can secure the cluster again. If"
+                    + " the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
+        },
+        footer = {"raftkvctl access disable --halfway", "raftkvctl access disable"})
+class AccessDisableCommand extends CtlCommand {
+    @Option(
+            names = "--halfway",
+            description = "Stop after the first rolling restart, which makes TLS and tokens optional. Clients that"
+                    + " were locked out can connect again, and other clients have time to switch to HTTP.")
+    private boolean halfway;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
+        List<RolloutPhase> rounds = RolloutPhase.toOpen(cluster.protections()).stream()
+                .filter(round -> !halfway || round.stage() == SecurityStage.CHANGING)
+                .toList();
+        RestartPlan.requirePossible(invocation, cluster, rounds, HostCredentials.NONE);
+        if (!rounds.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, rounds))) {
+            return ExitCode.OK;
+        }
+        for (RolloutPhase round : rounds) {
+            if (round.stage() == SecurityStage.OPEN) {
+                invocation.contextTls().giveUp();
+            }
+            new SecurityStageOperation(invocation)
+                    .carryOut(ClusterSecurity.toChange(invocation), round, HostCredentials.NONE);
+        }
+        ClusterSecurity after = ClusterSecurity.look(invocation);
+        CommandReport report = AccessCommand.report(invocation, after, InsecureClients.of(after));
+        invocation.print(
+                halfway
+                        ? report.line("to finish: raftkvctl access disable; to secure the cluster again: raftkvctl"
+                                + " access enable")
+                        : report);
+        return ExitCode.OK;
+    }
+
+    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> rounds) {
+        List<String> consequences = new ArrayList<>(
+                List.of("UNSECURED: any client that can connect to a node can read and change everything"));
+        if (!halfway && cluster.protections().stream().anyMatch(node -> node.http() != SecurityStage.OPEN)) {
+            consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
+                    + " to switch to HTTP");
+        }
+        return new Plan(
+                "Disable TLS and authentication on " + invocation.context().name(),
+                rounds.stream()
+                        .map(round -> RestartPlan.step(cluster, round.words()))
+                        .toList(),
+                consequences);
+    }
+
+    /** Keeps the name that earlier releases used. */
+    @Command(name = "open", hidden = true)
+    static final class LegacyAlias extends AccessDisableCommand {}
+}

@@ -1,0 +1,123 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.ChangeOptions;
+import io.raftkv.ctl.cli.CtlCommand;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkvctl access enable}. */
+@Command(
+        name = "enable",
+        description = {
+            "Enable TLS and authentication on a running cluster.",
+            "The first run creates the certificates and the JWT secret, and logs you in. It leaves TLS"
+                    + " and tokens optional, lists the clients that do not use them yet, and exits with code 3."
+                    + " After you have migrated those clients, run the command again to make TLS and tokens"
+                    + " mandatory.",
+            "If the command is interrupted, run 'raftkvctl op resume' and then repeat the command."
+        },
+        footer = {
+            "raftkvctl access enable --dry-run",
+            "raftkvctl access enable",
+            "# Finish if all clients have used TLS and a token for the last hour",
+            "raftkvctl access enable --quiet-for 1h"
+        })
+class AccessEnableCommand extends CtlCommand {
+    @Option(names = "--anyway", description = "Secure the cluster now, and lock out clients that have not migrated.")
+    private boolean anyway;
+
+    @Option(
+            names = "--quiet-for",
+            paramLabel = "TIME",
+            description = "How long all clients must have been using TLS and a token before both become mandatory"
+                    + " (default: 25h, to include nightly jobs).")
+    private String quietFor = "25h";
+
+    @Option(
+            names = "--plain",
+            description = "Enable authentication without TLS. Use this only if the network encrypts traffic and"
+                    + " restricts access to the Raft port.")
+    private boolean plain;
+
+    @Option(
+            names = "--peer-name",
+            paramLabel = "NAME",
+            description = "DNS name that appears only in the members' certificates. Required if your organization's"
+                    + " CA issued the certificates.")
+    private String peerName;
+
+    @Mixin
+    private ChangeOptions change;
+
+    @Override
+    protected ExitCode run(Invocation invocation) throws IOException {
+        Duration wanted = quietWanted();
+        AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
+        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), wanted, anyway);
+        if (!migration.rounds().isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, migration.before(), planner.describe(migration))) {
+            return ExitCode.OK;
+        }
+        ClusterSecurity cluster = change.dryRun() ? migration.before() : migration.carryOut(invocation);
+        boolean waits = migration.waitsForClients();
+        InsecureClients stragglers = InsecureClients.of(cluster);
+        CommandReport report = AccessCommand.report(invocation, cluster, stragglers);
+        if (migration.tokenExposed()) {
+            report.line(
+                    "the cluster token was sent over the network in plaintext; rotate it",
+                    waits ? " after the cluster is secured" : "",
+                    ": raftkvctl access rotate");
+        }
+        invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
+        return waits ? ExitCode.PARTIAL : ExitCode.OK;
+    }
+
+    private Duration quietWanted() {
+        try {
+            Duration wanted = HumanDuration.parse(quietFor);
+            if (wanted.compareTo(InsecureClients.KEPT) > 0) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "--quiet-for: nodes keep track of clients for only " + HumanDuration.of(InsecureClients.KEPT));
+            }
+            return wanted;
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "--quiet-for: " + e.getMessage(), null, e);
+        }
+    }
+
+    private CommandReport whatIsLeft(
+            Invocation invocation, CommandReport report, InsecureClients stragglers, Duration wanted) {
+        report.line("give each client a token: raftkvctl token create NAME --role write");
+        if (!plain) {
+            report.line(
+                    "configure each client to use HTTPS",
+                    invocation
+                            .context()
+                            .tls()
+                            .ca()
+                            .map(ca -> " and to trust " + ca)
+                            .orElse(""));
+        }
+        Duration left = wanted.minus(stragglers.quiet());
+        return report.line(
+                "then run this command again",
+                left.isNegative()
+                        ? ""
+                        : ", not before " + TokenExpiryOption.shown(System.currentTimeMillis() + left.toMillis())
+                                + "; to secure the cluster now, add --anyway");
+    }
+
+    /** Keeps the name that earlier releases used. */
+    @Command(name = "close", hidden = true)
+    static final class LegacyAlias extends AccessEnableCommand {}
+}

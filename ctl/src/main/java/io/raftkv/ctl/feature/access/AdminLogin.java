@@ -1,0 +1,40 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.credentials.Login;
+import java.io.IOException;
+
+/** Obtains an administrator token that remains valid during an access migration or a secret rotation. */
+final class AdminLogin {
+    private AdminLogin() {}
+
+    /** Logs in through that host, unless this command has an administrator's token that is not about to end. */
+    static void ensureAdministrator(Invocation invocation, String node) throws IOException {
+        Login login = invocation.login();
+        if (isAdministrator(invocation)) {
+            return;
+        }
+        WhoAmIResponse who = login.throughHostOf(NodeArgument.entry(invocation.context(), node));
+        invocation.readContextAgain();
+        if (!isAdministrator(invocation)) {
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    "the token that you specified would be rejected after the next rolling restart",
+                    "the context now has a valid token: omit --token-file, and unset"
+                            + " RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
+        }
+        invocation.say("you are logged in as " + who.name() + ", " + TokenExpiryOption.until(who.expiresMs()));
+    }
+
+    private static boolean isAdministrator(Invocation invocation) {
+        if (!invocation.hasToken()) {
+            return false;
+        }
+        WhoAmIResponse who = invocation.client().whoAmI();
+        return !who.isAnybody() && who.isAdministrator() && !who.superseded();
+    }
+}

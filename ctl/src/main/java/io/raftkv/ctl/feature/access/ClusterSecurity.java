@@ -1,0 +1,139 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the members of a cluster run with, as far as they answer.
+ *
+ * @param silent ids of the others
+ */
+record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
+
+    static ClusterSecurity look(Invocation invocation) {
+        invocation.client().nodes(); // says why, if nobody answers
+        ClusterStatus status = invocation.survey().takeTwice();
+        List<MemberSecurity> members =
+                Parallel.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
+                    AgentClient agent = invocation
+                            .client()
+                            .at(invocation
+                                    .context()
+                                    .node(node.id())
+                                    .map(NodeEntry::http)
+                                    .orElse(node.http()));
+                    return new MemberSecurity(node.id(), agent, agent.config());
+                });
+        return new ClusterSecurity(
+                status,
+                members,
+                status.members().stream()
+                        .filter(node -> !node.isUp())
+                        .map(NodeStatus::id)
+                        .toList());
+    }
+
+    /**
+     * Before rounds of restarts.
+     *
+     * @throws CtlException unless every member answers, is new enough, and has a host in the context
+     */
+    static ClusterSecurity toChange(Invocation invocation) throws IOException {
+        OperationRunner.store(invocation.environment())
+                .requireFree("context " + invocation.context().name());
+        ClusterSecurity cluster = look(invocation);
+        if (!cluster.silent.isEmpty()) {
+            String node = cluster.silent.get(0);
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node + " is unreachable, and would be cut off if the other nodes were changed without it",
+                    "raftkvctl node start " + node + "; if the node is permanently lost: raftkvctl remove " + node);
+        }
+        for (MemberSecurity member : cluster.members) {
+            if (member.config().value(SecurityMode.ANONYMOUS).isEmpty()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the agent on " + member.id() + " is too old for an access migration on a running cluster",
+                        "upgrade all nodes first: raftkvctl runbook show upgrade");
+            }
+        }
+        return cluster.requireHosts(invocation);
+    }
+
+    /** A single node on this machine needs no context yet: {@link #storeContext} gives it one. */
+    private ClusterSecurity requireHosts(Invocation invocation) {
+        Context context = invocation.context();
+        if (!context.name().equals(Context.LOCAL.name()) || isStored(invocation)) {
+            if (!invocation.selectedContext().stored().endpoints().equals(context.endpoints())) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "this command updates the endpoints of context " + context.name()
+                                + ", so they cannot be overridden",
+                        "omit --endpoints and unset RAFTKVCTL_ENDPOINTS");
+            }
+        }
+        if (members.size() == 1 && context.nodes().isEmpty()) {
+            boolean sudo = !OperatorIdentity.of(invocation.environment()).user().equals("root");
+            NodeEntry here = new NodeEntry(
+                    members.get(0).id(),
+                    context.endpoints().get(0),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    sudo);
+            if (here.isLocal()) {
+                invocation.useContext(context.withNodes(List.of(here)));
+                return look(invocation);
+            }
+        }
+        entries(invocation);
+        return this;
+    }
+
+    private static boolean isStored(Invocation invocation) {
+        return invocation.contextStore().contexts().stream()
+                .anyMatch(each -> each.name().equals(invocation.context().name()));
+    }
+
+    /** Writes down the host of a single node, so that an operation can be resumed, and a token be stored. */
+    static void storeContext(Invocation invocation) {
+        Context context = invocation.context();
+        if (!isStored(invocation)
+                || invocation.selectedContext().stored().nodes().isEmpty()) {
+            Context known = isStored(invocation) ? invocation.selectedContext().stored() : context;
+            invocation
+                    .contextStore()
+                    .writable()
+                    .with(known.withNodes(context.nodes()))
+                    .save();
+        }
+    }
+
+    List<NodeEntry> entries(Invocation invocation) {
+        return members.stream()
+                .map(member -> NodeArgument.entry(invocation.context(), member.id()))
+                .toList();
+    }
+
+    List<String> ids() {
+        return members.stream().map(MemberSecurity::id).toList();
+    }
+
+    List<SecurityMode> protections() {
+        return members.stream().map(MemberSecurity::protection).toList();
+    }
+}

@@ -1,0 +1,140 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.credentials.ClusterCertificates;
+import io.raftkv.ctl.service.credentials.JwtSecret;
+import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the hosts need before the first round of closing.
+ *
+ * @param certified ids of the nodes that get a certificate of the context's CA
+ * @param moreNames for their certificates
+ * @param peerName for {@code raft.tls.peer_name}
+ * @param withSecret ids of the nodes that get the secret
+ */
+record HostCredentials(List<String> certified, List<String> moreNames, String peerName, List<String> withSecret) {
+    static final HostCredentials NONE =
+            new HostCredentials(List.of(), List.of(), ClusterCertificates.PEER_NAME, List.of());
+
+    /** @param peerName as the operator gave it */
+    static HostCredentials of(
+            Invocation invocation, ClusterSecurity cluster, boolean withTls, Optional<String> peerName) {
+        List<String> withSecret = needSecret(cluster) ? cluster.ids() : List.of();
+        List<SecurityMode> nodes = cluster.protections();
+        if (!withTls || nodes.stream().flatMap(SecurityMode::ports).noneMatch(SecurityStage.OPEN::equals)) {
+            return new HostCredentials(List.of(), List.of(), NONE.peerName, withSecret);
+        }
+        List<NodeEntry> entries = cluster.entries(invocation);
+        ClusterCertificates certificates = invocation.certificates();
+        List<Boolean> foreign = Parallel.each(entries, certificates::hasForeign);
+        if (!foreign.contains(true)) {
+            return new HostCredentials(
+                    cluster.ids(), balancers(invocation), peerName.orElse(NONE.peerName), withSecret);
+        }
+        NodeEntry first = entries.get(foreign.indexOf(true));
+        String theirs = first.id() + " has a certificate in " + certificates.nodeFile(first)
+                + " that was not issued by this context's CA";
+        if (foreign.contains(false)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    theirs + ", and " + entries.get(foreign.indexOf(false)).id()
+                            + " has no certificate from the same CA",
+                    "install node.pem and ca.pem from that CA on every host, or move them away on every host");
+        }
+        if (peerName.isEmpty() && nodes.stream().anyMatch(node -> node.raft() == SecurityStage.OPEN)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    theirs + ". Anyone with a certificate from the same CA could impersonate a member",
+                    "add --peer-name NAME, with a name that appears only in the members' certificates,"
+                            + " such as '*.db.corp'");
+        }
+        return new HostCredentials(List.of(), List.of(), peerName.orElse(NONE.peerName), withSecret);
+    }
+
+    /** A secret that all nodes run with is kept, wherever they have it from. */
+    private static boolean needSecret(ClusterSecurity cluster) {
+        List<Optional<String>> marks = cluster.members().stream()
+                .map(member -> member.config().value(SecretRotationOperation.KEY))
+                .distinct()
+                .toList();
+        return marks.contains(Optional.<String>empty()) || marks.size() > 1;
+    }
+
+    /** The hosts of endpoints that are no node's. */
+    private static List<String> balancers(Invocation invocation) {
+        List<String> ofNodes = invocation.context().nodes().stream()
+                .map(node -> Endpoint.parse(node.http()).host())
+                .toList();
+        return invocation.context().endpoints().stream()
+                .map(url -> Endpoint.parse(url).host())
+                .filter(host -> !ofNodes.contains(host))
+                .toList();
+    }
+
+    NodeTlsSettings certificatesOf(Invocation invocation, String node) {
+        NodeEntry entry = NodeArgument.entry(invocation.context(), node);
+        ClusterCertificates certificates = invocation.certificates();
+        return new NodeTlsSettings(certificates.nodeFile(entry), certificates.caFile(entry), peerName);
+    }
+
+    List<Step> steps(Invocation invocation) {
+        List<Step> steps = new ArrayList<>();
+        if (!certified.isEmpty()) {
+            steps.add(new IssueCertificates(invocation.certificates(), entries(invocation, certified), moreNames));
+        }
+        if (!withSecret.isEmpty()) {
+            steps.add(JwtSecret.forAll(invocation.hosts(), entries(invocation, withSecret)));
+        }
+        return steps;
+    }
+
+    private static List<NodeEntry> entries(Invocation invocation, List<String> ids) {
+        return ids.stream()
+                .map(id -> NodeArgument.entry(invocation.context(), id))
+                .toList();
+    }
+
+    private record IssueCertificates(ClusterCertificates certificates, List<NodeEntry> nodes, List<String> moreNames)
+            implements Step {
+        @Override
+        public String name() {
+            return "make a CA and a certificate for each node, unless they are there";
+        }
+
+        @Override
+        public boolean isProven() {
+            return !Parallel.each(nodes, certificates::has).contains(false);
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            certificates.ensureAuthority();
+            for (NodeEntry node : nodes) {
+                listener.note(node.id());
+                if (!certificates.has(node)) {
+                    certificates.give(node, moreNames);
+                }
+            }
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            return UndoResult.undone("the CA and the certificates are kept for the next attempt");
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.Timeouts;
+import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.WaitStep;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.credentials.NodeTlsSettings;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.credentials.SecurityStage;
+import io.raftkv.ctl.service.rolling.FileRollout;
+import io.raftkv.ctl.service.rolling.NodeFile;
+import io.raftkv.ctl.service.rolling.NodeFileEdit;
+import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
+import io.raftkv.ctl.service.rolling.RolloutParameters;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** One {@link RolloutPhase} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
+public final class SecurityStageOperation extends FileRollout<SecurityStageOperation.Parameters> {
+    /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
+    static final Duration TRIAL = Duration.ofSeconds(3);
+
+    private final Invocation invocation;
+
+    public SecurityStageOperation(Invocation invocation) {
+        super("access", Parameters.class, invocation.cluster());
+        this.invocation = invocation;
+    }
+
+    /** As stored in the journal. */
+    record Parameters(
+            RolloutPhase round,
+            HostCredentials outfit,
+            RollingUpdate rolling,
+            List<NodeFile> files,
+            Map<String, NodeTransition> moves)
+            implements RolloutParameters {}
+
+    private record NodeTransition(List<ConfigEdit> edits, SecurityMode to) {}
+
+    private record Done(String cluster, boolean closing, SecurityStage stage, List<String> nodes) {}
+
+    /** Returns when all nodes that were not there yet have moved. */
+    void carryOut(ClusterSecurity cluster, RolloutPhase round, HostCredentials outfit) throws IOException {
+        awaitUrls(cluster);
+        Map<String, NodeTransition> moves = new TreeMap<>();
+        List<NodeFile> files = new ArrayList<>();
+        for (MemberSecurity member : cluster.members()) {
+            SecurityMode now = member.protection();
+            if (!round.after(now).equals(now)) {
+                NodeTlsSettings certificates = outfit.certificatesOf(invocation, member.id());
+                moves.put(member.id(), new NodeTransition(round.edits(member, now, certificates), round.after(now)));
+                files.add(NodeFile.ofConfiguration(
+                        invocation.hosts(),
+                        id -> NodeArgument.entry(invocation.context(), id),
+                        member.id(),
+                        member.config().file()));
+            }
+        }
+        RollingUpdate rolling = RollingUpdate.plan(
+                invocation.context().name(),
+                invocation.cluster(),
+                invocation.client(),
+                invocation::hasToken,
+                cluster.status(),
+                List.copyOf(moves.keySet()));
+        RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(round, outfit, rolling, files, moves)));
+    }
+
+    /** The next stage may no longer take the scheme that a member had before the last round. */
+    private void awaitUrls(ClusterSecurity cluster) {
+        Timeouts patience = invocation.cluster().patience();
+        patience.until(
+                patience.progress(),
+                () -> cluster.members().stream()
+                        .flatMap(asked -> outdated(cluster, asked))
+                        .findFirst(),
+                words -> {},
+                words -> new CtlException(ExitCode.TIMEOUT, words, "raftkvctl doctor; then run this command again"));
+    }
+
+    private static Stream<UnmetCondition> outdated(ClusterSecurity cluster, MemberSecurity asked) {
+        return asked.agent().nodes().nodes().stream()
+                .filter(listed -> listed.http() != null)
+                .flatMap(listed -> cluster.members().stream()
+                        .filter(member -> member.id().equals(listed.id()))
+                        .flatMap(member -> member.config().value("server.advertise_http").stream())
+                        .filter(own -> own.startsWith("https:") != listed.http().startsWith("https:"))
+                        .map(own -> new UnmetCondition(asked.id() + " still connects to " + listed.id() + " at "
+                                + listed.http() + " instead of " + own)));
+    }
+
+    @Override
+    protected String title(Parameters parameters) {
+        RollingUpdate rolling = parameters.rolling();
+        return (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
+                + ": " + parameters.round().words();
+    }
+
+    @Override
+    protected NodeUpdate edit(Parameters parameters) {
+        return new ConfigFileEdits(parameters);
+    }
+
+    @Override
+    protected List<Step> preparation(Parameters parameters) {
+        List<Step> steps = new ArrayList<>(parameters.outfit().steps(invocation));
+        steps.add(new ValidateConfig(
+                new ConfigFileEdits(parameters), parameters.rolling().ids()));
+        return steps;
+    }
+
+    @Override
+    protected CommandReport result(Parameters parameters) {
+        RolloutPhase round = parameters.round();
+        RollingUpdate rolling = parameters.rolling();
+        CommandReport report = CommandReport.of(
+                        "AccessRound", new Done(rolling.cluster(), round.closing(), round.stage(), rolling.ids()))
+                .line("all nodes of ", rolling.cluster(), " now ", round.words())
+                .names(rolling.ids());
+        if (round.stage() == SecurityStage.CLOSED || round.stage() == SecurityStage.OPEN) {
+            return report;
+        }
+        return report.line(
+                "continue with: raftkvctl access ",
+                round.closing() ? "enable" : "disable",
+                round.withTls() ? "" : " --plain");
+    }
+
+    private final class ConfigFileEdits extends NodeFileEdit {
+        private final Parameters parameters;
+
+        ConfigFileEdits(Parameters parameters) {
+            super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
+            this.parameters = parameters;
+        }
+
+        @Override
+        public String words(RollingUpdateTarget node) {
+            return parameters.round().words();
+        }
+
+        @Override
+        public Duration trial() {
+            return TRIAL;
+        }
+
+        @Override
+        protected String changed(NodeFile file, String text) {
+            return ConfigEdit.apply(
+                    file.node() + ": " + file.path(),
+                    text,
+                    parameters.moves().get(file.node()).edits());
+        }
+
+        @Override
+        public void require(String node) {
+            NodeEntry entry = NodeArgument.entry(invocation.context(), node);
+            if (!SecurityMode.of(invocation.client().at(entry.http()).config())
+                    .equals(parameters.moves().get(node).to())) {
+                throw new CtlException(
+                        ExitCode.FAILURE,
+                        node + " is not using the new settings in its configuration file: an environment"
+                                + " variable or option of its service overrides them",
+                        "raftkvctl config diff");
+            }
+        }
+    }
+
+    /** Only now can the agents tell, because they look at the certificates and the secret too. */
+    private static final class ValidateConfig implements WaitStep {
+        private final ConfigFileEdits edit;
+        private final List<String> nodes;
+        private boolean passed;
+
+        ValidateConfig(ConfigFileEdits edit, List<String> nodes) {
+            this.edit = edit;
+            this.nodes = nodes;
+        }
+
+        @Override
+        public String name() {
+            return "let each agent check its new configuration";
+        }
+
+        @Override
+        public boolean isProven() {
+            return passed || nodes.stream().anyMatch(edit::isMade);
+        }
+
+        @Override
+        public void requireReady() {
+            edit.requireValid(nodes);
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            passed = true;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftkv.ctl.feature.access;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** For how long a token is valid. */
+final class TokenExpiryOption {
+    private static final Pattern YEARS = Pattern.compile("(\\d{1,3})\\s*(?:y|years?)");
+    private static final Duration MAX = Duration.ofDays(365_000);
+    private static final Duration SOON = Duration.ofDays(2);
+
+    @Option(
+            names = "--expires",
+            paramLabel = "TIME",
+            description = "Time until the token expires, such as 12h, 90d, 2y or 'never' (default: 1y).")
+    private String text = "1y";
+
+    /** @return {@code null} for never */
+    Long endMillis() {
+        String word = text.strip().toLowerCase(Locale.ROOT);
+        if (word.equals("never")) {
+            return null;
+        }
+        try {
+            Matcher years = YEARS.matcher(word);
+            Duration life =
+                    years.matches() ? Duration.ofDays(365 * Long.parseLong(years.group(1))) : HumanDuration.parse(text);
+            if (life.toSeconds() >= 1 && life.compareTo(MAX) <= 0) {
+                return Instant.now().plus(life).toEpochMilli();
+            }
+        } catch (IllegalArgumentException refusedBelow) {
+            // Its message does not know years and never.
+        }
+        throw new CtlException(
+                ExitCode.USAGE,
+                "--expires: '" + text + "' is not a valid duration",
+                "use a value such as 12h, 90d, 2y or never");
+    }
+
+    /** The day, and the time too where it is near. @param millis {@code null} for never */
+    static String shown(Long millis) {
+        if (millis == null) {
+            return "never";
+        }
+        Instant time = Instant.ofEpochMilli(millis);
+        boolean near = Duration.between(Instant.now(), time).abs().compareTo(SOON) < 0;
+        return DateTimeFormatter.ofPattern(near ? "uuuu-MM-dd HH:mm" : "uuuu-MM-dd", Locale.ROOT)
+                .format(time.atZone(ZoneId.systemDefault()));
+    }
+
+    /** {@code until 2027-12-22}, or {@code for ever}. */
+    static String until(Long millis) {
+        return millis == null ? "with no expiration" : "until " + shown(millis);
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftkv.ctl.feature.backup;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.host.CommandOutcome;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.schedule.BackupSchedule;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tries on this machine what a schedule will do at night, when nobody watches.
+ *
+ * @param user that will run it
+ */
+record SchedulePreflight(Host machine, String user) {
+    private static final String ROOT = "root";
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    /**
+     * With these, every later run would fail too. A cluster that does not answer now may do so at night, and has codes of
+     * its own; a repository that the user may not read has none.
+     */
+    private static final Set<Integer> LASTING = Set.of(
+            ExitCode.FAILURE.value(),
+            126,
+            127,
+            ExitCode.USAGE.value(),
+            ExitCode.NOT_FOUND.value(),
+            ExitCode.KEY_NEEDED.value(),
+            ExitCode.ACCESS_DENIED.value(),
+            ExitCode.HOST_NOT_TRUSTED.value(),
+            ExitCode.NOT_WRITABLE.value());
+
+    /** @throws CtlException if there is no such program, or if the user cannot run the command */
+    void run(List<String> command) {
+        run(command, LASTING);
+    }
+
+    /** The same, while its token is still to come: it need not be let in. */
+    void runWithoutToken(List<String> command) {
+        Set<Integer> lasting = new HashSet<>(LASTING);
+        lasting.remove(ExitCode.ACCESS_DENIED.value());
+        run(command, lasting);
+    }
+
+    private void run(List<String> command, Set<Integer> lasting) {
+        requireProgram(command.get(0));
+        String me = System.getProperty("user.name");
+        if (!machine.run(HostCommand.of("id", "-u", user)).isSuccess()) {
+            throw new CtlException(ExitCode.NOT_FOUND, "there is no user " + user + " on this machine", "--user USER");
+        }
+        if (!me.equals(user) && !me.equals(ROOT)) {
+            return; // only root can act as somebody else, and only root can install
+        }
+        List<String> words = new ArrayList<>(command);
+        words.add("--dry-run");
+        attempt("a dry run of the backup", words, lasting);
+    }
+
+    /**
+     * Only reads, and so needs no dry run.
+     *
+     * @param command after {@link #run}, which found out whether there is such a program and such a user
+     */
+    void look(String... command) {
+        String me = System.getProperty("user.name");
+        if (me.equals(user) || me.equals(ROOT)) {
+            attempt("a read of the second repository", List.of(command), LASTING);
+        }
+    }
+
+    /**
+     * To a dry run, a file for TLS that its user may not read looks like a cluster that does not answer now.
+     *
+     * @param files after {@link #run}
+     */
+    void requireReadable(ClientTlsFiles files) {
+        if (user.equals(ROOT) || !System.getProperty("user.name").equals(ROOT)) {
+            return;
+        }
+        for (Optional<Path> given : List.of(files.ca(), files.certificate(), files.key())) {
+            given.map(Path::toAbsolutePath).ifPresent(this::requireReadable);
+        }
+    }
+
+    private void requireReadable(Path file) {
+        HostCommand test = HostCommand.of("runuser", "-u", user, "--", "test", "-r", file.toString());
+        if (!machine.run(test).isSuccess()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the schedule would fail each time: user " + user + " cannot read " + file,
+                    "specify that user access to the file and its directory (chmod go+x " + file.getParent()
+                            + "), then install the schedule again; nothing was changed");
+        }
+    }
+
+    private void attempt(String what, List<String> command, Set<Integer> lasting) {
+        List<String> words = new ArrayList<>();
+        if (!System.getProperty("user.name").equals(user)) {
+            words.addAll(List.of("runuser", "-u", user, "--"));
+        }
+        words.addAll(List.of("env", "-i", "PATH=" + BackupSchedule.SEARCHED));
+        words.addAll(command);
+        CommandOutcome outcome;
+        try {
+            outcome = machine.run(HostCommand.of(words.toArray(String[]::new)).within(LONGEST));
+        } catch (HostException slow) {
+            return; // it was started, and waits for a cluster that does not answer now
+        }
+        if (lasting.contains(outcome.exitStatus())) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the schedule would fail each time: as user " + user + ", " + what + " exited with code "
+                            + outcome.exitStatus() + ": " + outcome.errors().strip(),
+                    "fix the error, then install the schedule again; nothing was changed");
+        }
+    }
+
+    private static void requireProgram(String program) {
+        if (!program.contains("/")) {
+            return; // systemd and cron search for it, and so does the dry run
+        }
+        Path file = Path.of(program);
+        if (!file.isAbsolute()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "scheduled jobs run in a different working directory, so " + program + " would not be found",
+                    "--program " + file.toAbsolutePath().normalize());
+        }
+        if (!Files.isExecutable(file) || Files.isDirectory(file)) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no executable " + program + " on this machine, so the schedule could never run",
+                    "--program FILE, with the full path of raftkvctl");
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.raftkv.ctl.feature.bench;
+
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** A number of clients that work at the same time, each with one request after the other. */
+final class LoadGenerator {
+    /** The part of the time that passes before anything is counted: connections are made, and caches fill. */
+    private static final int WARM_UP_FRACTION = 10;
+
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
+
+    private final int clients;
+    private final Duration duration;
+    private final BooleanSupplier stopped;
+
+    /** @param stopped asked after each request; the load then ends early */
+    LoadGenerator(int clients, Duration duration, BooleanSupplier stopped) {
+        this.clients = clients;
+        this.duration = duration;
+        this.stopped = stopped;
+    }
+
+    LoadResult run(LoadRequest request) {
+        long begun = System.nanoTime();
+        long countFrom = begun + duration.toNanos() / WARM_UP_FRACTION;
+        long end = begun + duration.toNanos();
+        AtomicReference<CtlException> failure = new AtomicReference<>();
+        List<Client> threads = new ArrayList<>();
+        for (int i = 0; i < clients; i++) {
+            Client client = new Client(request, countFrom, end, failure);
+            client.start();
+            threads.add(client);
+        }
+        BenchLatencyHistogram all = new BenchLatencyHistogram();
+        long failed = 0;
+        for (Client client : threads) {
+            client.awaitEnd();
+            all.add(client.latencies);
+            failed += client.failed;
+        }
+        Duration counted = Duration.ofNanos(Math.max(1, Math.min(end, System.nanoTime()) - countFrom));
+        return new LoadResult(all, counted, failed, failure.get());
+    }
+
+    private final class Client extends Thread {
+        private final LoadRequest request;
+        private final long countFrom;
+        private final long end;
+        private final AtomicReference<CtlException> failure;
+        private final BenchLatencyHistogram latencies = new BenchLatencyHistogram();
+        private long failed;
+
+        Client(LoadRequest request, long countFrom, long end, AtomicReference<CtlException> failure) {
+            super("bench-client");
+            setDaemon(true);
+            this.request = request;
+            this.countFrom = countFrom;
+            this.end = end;
+            this.failure = failure;
+        }
+
+        @Override
+        public void run() {
+            long now = System.nanoTime();
+            while (now - end < 0 && !stopped.getAsBoolean()) {
+                long sent = now;
+                boolean succeeded = attempt();
+                now = System.nanoTime();
+                if (now - countFrom >= 0) {
+                    if (succeeded) {
+                        latencies.record(now - sent);
+                    } else {
+                        failed++;
+                    }
+                }
+            }
+        }
+
+        private boolean attempt() {
+            try {
+                request.send();
+                return true;
+            } catch (CtlException e) {
+                failure.compareAndSet(null, e);
+                LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+                return false;
+            }
+        }
+
+        void awaitEnd() {
+            boolean interrupted = false;
+            while (isAlive()) {
+                try {
+                    join();
+                } catch (InterruptedException e) {
+                    interrupted = true; // it ends by itself, and what it counted is only readable then
+                }
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

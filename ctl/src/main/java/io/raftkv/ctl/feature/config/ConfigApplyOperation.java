@@ -1,0 +1,120 @@
+package io.raftkv.ctl.feature.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.rolling.FileRollout;
+import io.raftkv.ctl.service.rolling.NodeFile;
+import io.raftkv.ctl.service.rolling.NodeFileEdit;
+import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
+import io.raftkv.ctl.service.rolling.RolloutParameters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** {@code config apply}: the same keys changed in the files of many nodes, one node after another. */
+public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation.Parameters> {
+    private final Invocation invocation;
+
+    public ConfigApplyOperation(Invocation invocation) {
+        super("config", Parameters.class, invocation.cluster());
+        this.invocation = invocation;
+    }
+
+    /** As stored in the journal. */
+    record Parameters(JsonNode nodes, List<ConfigEdit> edits, List<NodeFile> files) implements RolloutParameters {
+        Parameters {
+            edits = List.copyOf(edits);
+            files = List.copyOf(files);
+        }
+
+        @Override
+        public RollingUpdate rolling() {
+            return RollingUpdate.of(nodes);
+        }
+
+        String words() {
+            return edits.stream().map(ConfigEdit::words).collect(Collectors.joining(", "));
+        }
+    }
+
+    private record Applied(String cluster, List<String> nodes, List<ConfigEdit> changes) {}
+
+    /**
+     * Looks at the file of every node, and lets the node's own agent check what it would become.
+     *
+     * @throws CtlException when one of them would not start with it; nothing was changed then
+     */
+    Procedure procedure(RollingUpdate rolling, List<ConfigEdit> edits) {
+        List<NodeFile> files = rolling.ids().stream()
+                .map(node -> NodeFile.ofConfiguration(
+                        invocation.hosts(),
+                        this::entry,
+                        node,
+                        invocation.client().at(entry(node).http()).config().file()))
+                .toList();
+        Parameters parameters = new Parameters(rolling.toJson(), edits, files);
+        new ConfigFiles(parameters).requireValid(rolling.ids());
+        return procedure(parameters);
+    }
+
+    @Override
+    protected String title(Parameters parameters) {
+        RollingUpdate rolling = parameters.rolling();
+        return "Change the configuration of " + String.join(", ", rolling.ids()) + " of " + rolling.cluster();
+    }
+
+    @Override
+    protected NodeUpdate edit(Parameters parameters) {
+        return new ConfigFiles(parameters);
+    }
+
+    @Override
+    protected List<String> consequences(Parameters parameters, List<String> restartConsequences) {
+        List<String> consequences = new ArrayList<>(
+                parameters.edits().stream().map(ConfigEdit::words).toList());
+        consequences.addAll(restartConsequences);
+        consequences.add("each node's previous file is kept next to the new file: "
+                + parameters.files().get(0).path() + NodeFileEdit.BEFORE);
+        return consequences;
+    }
+
+    @Override
+    protected CommandReport result(Parameters parameters) {
+        RollingUpdate rolling = parameters.rolling();
+        return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
+                .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.words())
+                .names(rolling.ids());
+    }
+
+    private NodeEntry entry(String node) {
+        return NodeArgument.entry(invocation.context(), node);
+    }
+
+    /** The configuration files of all nodes, changed in the same way. */
+    private final class ConfigFiles extends NodeFileEdit {
+        private final Parameters parameters;
+
+        ConfigFiles(Parameters parameters) {
+            super(invocation.hosts(), ConfigApplyOperation.this::entry, parameters.files());
+            this.parameters = parameters;
+        }
+
+        @Override
+        public String words(RollingUpdateTarget node) {
+            return "change its configuration";
+        }
+
+        @Override
+        protected String changed(NodeFile file, String text) {
+            return ConfigEdit.apply(file.node() + ": " + file.path(), text, parameters.edits());
+        }
+    }
+}

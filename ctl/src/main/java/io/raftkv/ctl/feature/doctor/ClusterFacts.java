@@ -1,0 +1,138 @@
+package io.raftkv.ctl.feature.doctor;
+
+import io.raftkv.api.cluster.LeaseResponse;
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Everything that the checks look at, asked once and of all nodes at the same time.
+ *
+ * @param work who is changing the cluster, and how
+ * @param silences why a host was not looked at, in words
+ */
+record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
+    /** An agent that does not answer by then is not waited for. */
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    Optional<NodeFacts> node(String id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+
+    /** What is no fault, and explains what else is seen. */
+    List<String> remarks() {
+        List<String> remarks = new ArrayList<>();
+        work.ifPresent(lease -> remarks.add(lease.holder() + " is changing the cluster: " + lease.operation()));
+        List<String> overloaded = nodes.stream()
+                .filter(node ->
+                        node.host().flatMap(host -> host.overload("load")).isPresent())
+                .map(NodeFacts::id)
+                .toList();
+        if (!overloaded.isEmpty()) {
+            remarks.add(String.join(", ", overloaded)
+                    + ": the host's CPUs are heavily overloaded, which slows down all of its processes");
+        }
+        return remarks;
+    }
+
+    /**
+     * @param interval between the two moments
+     * @param hosts whether to look at the machines as well
+     */
+    static ClusterFacts of(Invocation invocation, Optional<String> only, Duration interval, boolean hosts) {
+        ClusterStatus clusterStatus = invocation.survey().takeTwice();
+        List<NodeStatus> nodes = clusterStatus.nodes().stream()
+                .filter(node -> only.isEmpty() || only.get().equals(node.id()))
+                .toList();
+        List<String> silences = new ArrayList<>();
+        List<NodeFacts> facts = Parallel.each(nodes, node -> look(invocation, node, interval, hosts, silences));
+        Optional<LeaseResponse> work = told(invocation.client()::lease).filter(LeaseResponse::held);
+        return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences));
+    }
+
+    private static NodeFacts look(
+            Invocation invocation, NodeStatus node, Duration interval, boolean hosts, List<String> silences) {
+        Optional<MetricsSample> first = Optional.empty();
+        Optional<MetricsSample> second = Optional.empty();
+        Optional<ConfigResponse> config = Optional.empty();
+        if (node.isUp() && node.http() != null) {
+            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
+            first = told(() -> MetricsSample.parse(agent.metrics()));
+            config = told(agent::config);
+        }
+        Optional<NodeEntry> entry = hosts ? invocation.context().node(node.id()) : Optional.empty();
+        Optional<ServiceStatus> service = Optional.empty();
+        Optional<ExitReason> lastWords = Optional.empty();
+        Optional<HostFacts> host = Optional.empty();
+        if (entry.isPresent()) {
+            try {
+                HostService found = invocation.hosts().service(entry.get());
+                service = Optional.of(found.status());
+                lastWords = service.filter(status -> status.isDown() || status.state() == ServiceState.STARTING)
+                        .flatMap(down -> ExitReason.of(found));
+                host = Optional.of(HostFacts.at(invocation.hosts(), entry.get(), ports(entry.get(), node)));
+            } catch (CtlException e) {
+                synchronized (silences) {
+                    String why = e.getMessage().replace(node.id() + ": ", "");
+                    silences.add(node.id() + ": host checks were skipped: " + why);
+                }
+            }
+        }
+        if (first.isPresent()) {
+            pause(interval);
+            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
+            second = told(() -> MetricsSample.parse(agent.metrics()));
+        }
+        MetricsSample earlier = first.orElse(null);
+        return new NodeFacts(
+                node,
+                second.or(() -> Optional.ofNullable(earlier)),
+                second.map(now -> now.since(earlier)),
+                config,
+                service,
+                lastWords,
+                host);
+    }
+
+    /** For clients, and for the other members if one of them told it. */
+    private static List<Integer> ports(NodeEntry entry, NodeStatus node) {
+        List<Integer> ports = new ArrayList<>();
+        ports.add(Endpoint.parse(entry.http()).port());
+        if (node.address() != null && node.address().matches(".*:\\d{1,5}")) {
+            ports.add(Integer.valueOf(node.address().replaceFirst(".*:", "")));
+        }
+        return ports;
+    }
+
+    private static <T> Optional<T> told(Supplier<T> question) {
+        try {
+            return Optional.of(question.get());
+        } catch (CtlException notTold) {
+            return Optional.empty();
+        }
+    }
+
+    private static void pause(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkv.ctl.feature.doctor;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingSeverity;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Something that is wrong, and what is known about it.
+ *
+ * @param finding its evidence has numbers, and its remedy is a command that can be pasted, or what else to do
+ * @param meaning what follows from it; {@code null} where the evidence says it
+ * @param page of the runbooks, for {@code raftkvctl runbook show}
+ * @param cure what {@code --fix} may do by itself
+ */
+record DoctorFinding(
+        @JsonUnwrapped ClusterFinding finding,
+        String meaning,
+        String page,
+        @JsonIgnore Optional<AutomaticFix> cure) {
+
+    static DoctorFinding failure(
+            String code, String node, String evidence, String meaning, String remedy, String page) {
+        return of(FindingSeverity.FAILURE, code, node, evidence, meaning, remedy, page);
+    }
+
+    static DoctorFinding warning(
+            String code, String node, String evidence, String meaning, String remedy, String page) {
+        return of(FindingSeverity.WARNING, code, node, evidence, meaning, remedy, page);
+    }
+
+    static DoctorFinding of(
+            FindingSeverity severity,
+            String code,
+            String node,
+            String evidence,
+            String meaning,
+            String remedy,
+            String page) {
+        ClusterFinding finding = new ClusterFinding(severity, node, new HealthProblem(code, evidence, remedy));
+        return new DoctorFinding(finding, meaning, page, Optional.empty());
+    }
+
+    DoctorFinding curedBy(String words, Runnable action) {
+        return new DoctorFinding(finding, meaning, page, Optional.of(new AutomaticFix(words, action)));
+    }
+
+    DoctorFinding since(Instant time) {
+        return new DoctorFinding(finding.since(time), meaning, page, cure);
+    }
+
+    DoctorFinding adding(String moreEvidence) {
+        HealthProblem problem = new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy());
+        return new DoctorFinding(
+                new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);
+    }
+
+    FindingSeverity severity() {
+        return finding.severity();
+    }
+
+    String code() {
+        return finding.code();
+    }
+
+    /** Whom it is about; {@code null} for the whole cluster. */
+    String node() {
+        return finding.node();
+    }
+
+    String evidence() {
+        return finding.evidence();
+    }
+
+    String remedy() {
+        return finding.remedy();
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.util.Check;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rows of a CSV file (RFC 4180). Spreadsheets also write semicolons or tabs between the cells, so the first of the
+ * three in the heading counts. Blank lines are passed over.
+ */
+final class CsvReader {
+    /** A quotation mark that is never closed must not take the rest of a large file into memory. */
+    private static final int CELL_LENGTH_MAX = 20_000_000;
+
+    private static final String DELIMITERS = ",;\t";
+    private static final int END = -1;
+
+    private final BufferedReader text;
+    private int delimiter;
+    private long line;
+    private long rowLine;
+    private long paddedLine;
+
+    /** @param line the number of the first line */
+    CsvReader(BufferedReader text, long line) {
+        this.text = text;
+        this.line = line;
+    }
+
+    /**
+     * The next row, or {@code null} at the end.
+     *
+     * @throws IllegalArgumentException if it is not CSV
+     */
+    List<String> next() throws IOException {
+        List<String> row = row();
+        while (row != null && row.size() == 1 && row.get(0).isBlank()) {
+            row = row();
+        }
+        return row;
+    }
+
+    /** Where the last row began. */
+    long line() {
+        return rowLine;
+    }
+
+    /** The first line in which a cell without quotation marks has blanks around its text; 0 if there is none. */
+    long paddedLine() {
+        return paddedLine;
+    }
+
+    /** After the heading, where blanks mean nothing. */
+    void forgetPadding() {
+        paddedLine = 0;
+    }
+
+    private String finished(StringBuilder cell, boolean quoted) {
+        String text = cell.toString();
+        if (paddedLine == 0 && !quoted && !text.isBlank() && !text.equals(text.strip())) {
+            paddedLine = rowLine;
+        }
+        return text;
+    }
+
+    private List<String> row() throws IOException {
+        rowLine = line;
+        int each = read();
+        if (each == END) {
+            return null;
+        }
+        List<String> cells = new ArrayList<>();
+        StringBuilder cell = new StringBuilder();
+        boolean closed = false;
+        boolean blank = true;
+        while (each != END && each != '\n' && each != '\r') {
+            if (isDelimiter(each)) {
+                cells.add(finished(cell, closed));
+                cell.setLength(0);
+                closed = false;
+                blank = true;
+            } else if (each == '"' && blank && !closed) {
+                cell.setLength(0); // some write a blank after each separator
+                readQuoted(cell);
+                closed = true;
+            } else if (!closed || !Character.isWhitespace(each)) {
+                Check.argument(
+                        !closed,
+                        "unexpected text after a closing quotation mark; write \"\" for a quotation mark inside"
+                                + " a cell");
+                append(cell, each);
+                blank &= Character.isWhitespace(each);
+            }
+            each = read();
+        }
+        if (each == '\r' && peek() == '\n') {
+            read();
+        }
+        line++;
+        cells.add(finished(cell, closed));
+        return cells;
+    }
+
+    private boolean isDelimiter(int each) {
+        if (delimiter == 0 && DELIMITERS.indexOf(each) >= 0) {
+            delimiter = each;
+        }
+        return each == delimiter;
+    }
+
+    /** Up to the closing quotation mark. Line breaks stay as they are. */
+    private void readQuoted(StringBuilder cell) throws IOException {
+        for (int each = read(); each != END; each = read()) {
+            if (each == '"') {
+                if (peek() != '"') {
+                    return;
+                }
+                read();
+            } else if (each == '\n' || (each == '\r' && peek() != '\n')) {
+                line++;
+            }
+            append(cell, each);
+        }
+        throw new IllegalArgumentException("a quotation mark is not closed");
+    }
+
+    private static void append(StringBuilder cell, int each) {
+        Check.argument(
+                cell.length() < CELL_LENGTH_MAX,
+                "a cell is longer than %s characters; perhaps a quotation mark is not closed",
+                CELL_LENGTH_MAX);
+        cell.append((char) each);
+    }
+
+    private int read() throws IOException {
+        return text.read();
+    }
+
+    private int peek() throws IOException {
+        text.mark(1);
+        int next = text.read();
+        text.reset();
+        return next;
+    }
+}

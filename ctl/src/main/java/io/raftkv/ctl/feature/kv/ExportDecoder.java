@@ -1,0 +1,189 @@
+package io.raftkv.ctl.feature.kv;
+
+import static io.raftkv.ctl.feature.kv.ExpiryFormat.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the JSON records of one file as the store that wrote them meant them. Exports of etcd and Consul are in base64
+ * without saying so. Only etcd's whole answer cannot be anything else; a file of single records may also have been decoded
+ * since. If everything in it could be base64, a person has to say what it is, because a wrong guess would write wrong values.
+ */
+public final class ExportDecoder {
+
+    /** What Consul exports in place of a byte that is not text. */
+    private static final char REPLACED = '\uFFFD';
+
+    /** Fields that are imported, have their own warning, or hold only a store's metadata. */
+    private static final Set<String> KNOWN_FIELDS = Set.of(
+            "key",
+            "value",
+            "encoding",
+            "key_encoding",
+            "revision",
+            "ttl_ms",
+            "expires_in_ms",
+            "session",
+            "lease",
+            "flags",
+            "create_revision",
+            "mod_revision",
+            "version",
+            "lockindex",
+            "createindex",
+            "modifyindex");
+
+    private static final int IGNORED_FIELDS_MAX = 10;
+
+    private final Set<String> ignoredFields = new LinkedHashSet<>();
+    private final String name;
+    private final ImportFileOptions told;
+    private final Set<SourceStore> doubts = EnumSet.of(SourceStore.ETCD, SourceStore.CONSUL);
+    private boolean ofEtcd;
+    private long withValue;
+    private long withLease;
+    private long withForeignSession;
+    private long ofSessions;
+    private long withFlags;
+    private long withReplacedKey;
+    private long elsewhere;
+
+    /** @param name of the file, for messages */
+    ExportDecoder(String name, ImportFileOptions told) {
+        this.name = name;
+        this.told = told;
+    }
+
+    /**
+     * @param inAnswer whether it is in an answer of etcd
+     * @return empty for a record that is not imported
+     * @throws IllegalArgumentException if it is no record
+     */
+    Optional<KeyRecord> read(JsonNode record, boolean inAnswer) {
+        // Only Consul's own answer has these two; its export has neither.
+        boolean ofConsul = record.has("lockindex") && record.has("createindex");
+        SourceStore store =
+                told.store().orElse(inAnswer ? SourceStore.ETCD : ofConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
+        if (record instanceof ObjectNode fields && fields.has("mod_revision") && !fields.has("value")) {
+            fields.put("value", ""); // etcd omits empty values
+            ofEtcd = true;
+        }
+        KeyRecord item = store.read(record);
+        record.fieldNames().forEachRemaining(field -> {
+            if (!KNOWN_FIELDS.contains(field)
+                    && record.hasNonNull(field)
+                    && ignoredFields.size() < IGNORED_FIELDS_MAX) {
+                ignoredFields.add(field);
+            }
+        });
+        withValue += item.value().length > 0 ? 1 : 0;
+        if (store == SourceStore.ETCD) {
+            ofEtcd = true;
+        } else if (store == SourceStore.CONSUL) {
+            withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
+            withReplacedKey += record.path("key").asText("").indexOf(REPLACED) >= 0 ? 1 : 0;
+        }
+        doubts.removeIf(other -> store != SourceStore.RAFTKV || !other.mayHaveWritten(record));
+        if (item.isOfSession()) {
+            ofSessions++;
+            return Optional.empty();
+        }
+        return Optional.of(item.life().equals(KeyTtl.PERMANENT) ? withForeignLife(item, record) : item);
+    }
+
+    /** Converts a known field's name to lower case, and leaves other names as they are for warnings. */
+    static String fieldName(String written) {
+        String name = written.toLowerCase(Locale.ROOT);
+        return KNOWN_FIELDS.contains(name) ? name : written;
+    }
+
+    /** Whatever the store is said to be: a file that was decoded since its export still has these fields. */
+    private KeyRecord withForeignLife(KeyRecord item, JsonNode record) {
+        if (record.path("lease").asLong(0) != 0) {
+            withLease++;
+        } else if (!record.path(KeyRecord.SESSION).asText("").isEmpty()) {
+            withForeignSession++;
+        } else {
+            return item;
+        }
+        return new KeyRecord(item.key(), item.value(), item.revision(), told.leased());
+    }
+
+    /** @param rest what an answer of etcd says beside its records */
+    void endOfAnswer(JsonNode rest, long records) {
+        elsewhere = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
+    }
+
+    /**
+     * After the last record.
+     *
+     * @throws CtlException if the records can be read in two ways
+     */
+    void end() {
+        if (told.store().isPresent() || (withValue == 0 && !ofEtcd)) {
+            return;
+        }
+        if (withValue == 0) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
+                    "export the keys with their values; if all of them are empty, add --from=etcd");
+        }
+        for (SourceStore other : doubts) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
+                    "--from=" + other + " to decode the values, or --from=raftkv to import them unchanged");
+        }
+    }
+
+    /** What the export has, or should have, and the cluster will not. Complete after the last record. */
+    List<String> losses() {
+        List<String> losses = new ArrayList<>();
+        if (told.leased().equals(KeyTtl.PERMANENT)) {
+            String remedy = " are not imported, so nothing will expire; use --lease-ttl TIME to give these keys a TTL";
+            if (withLease > 0) {
+                losses.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
+            }
+            if (withForeignSession > 0) {
+                losses.add(keys(withForeignSession, "has", "have") + " a Consul session: sessions" + remedy);
+            }
+        } else if (withLease + withForeignSession == 0) {
+            losses.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
+                    + (told.store().equals(Optional.of(SourceStore.CONSUL))
+                            ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
+                            : ""));
+        }
+        if (ofSessions > 0) {
+            losses.add(keys(ofSessions, "belongs to a session and is", "belong to sessions and are") + " skipped");
+        }
+        if (!ignoredFields.isEmpty()) {
+            losses.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
+                    + KeyRecord.TTL + " in milliseconds");
+        }
+        if (withFlags > 0) {
+            losses.add(keys(withFlags, "has", "have") + " flags: flags are not imported");
+        }
+        if (withReplacedKey > 0) {
+            losses.add(
+                    keys(withReplacedKey, "has", "have") + " the character U+FFFD in the name, which Consul exports in"
+                            + " place of bytes that are not text");
+        }
+        if (elsewhere > 0) {
+            losses.add(keys(elsewhere, "is", "are") + " missing from the export, which was created with --limit");
+        }
+        return losses;
+    }
+}

@@ -1,0 +1,315 @@
+package io.raftkv.ctl.feature.kv;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.disk.TextFile;
+import io.raftkv.util.Check;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Records in a text, one after the other, in constant memory. The text is JSON or CSV, which its first character tells.
+ * A revision is told for information and not imported.
+ */
+interface ImportRecordReader {
+    /**
+     * The next record, or {@code null} at the end.
+     *
+     * @throws CtlException naming the line that is not a record
+     */
+    TransferRecord next() throws IOException;
+
+    /** What is in the text but cannot be imported, or may not be meant; complete once {@link #next} returned {@code null}. */
+    default List<String> losses() {
+        return List.of();
+    }
+
+    /** @param name of the file, for messages */
+    static ImportRecordReader of(String name, InputStream in, ImportFileOptions told) throws IOException {
+        BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
+        int linesBefore = 0;
+        int first = ' ';
+        while (first >= 0 && Character.isWhitespace(first)) {
+            linesBefore += first == '\n' ? 1 : 0;
+            text.mark(1);
+            first = text.read();
+        }
+        if (first < 0) {
+            return () -> null;
+        }
+        text.reset();
+        if (first == '{' || first == '[') {
+            return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, told));
+        }
+        Optional<SourceStore> from = told.store();
+        if (from.isPresent() && from.get() != SourceStore.RAFTKV) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + " is not JSON, so it cannot be an export from " + from.get(),
+                    "etcdctl get \"\" --prefix --write-out=json, or consul kv export");
+        }
+        if (!told.leased().equals(KeyTtl.PERMANENT)) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "--lease-ttl applies only to etcd and Consul exports, and " + name + " is not JSON",
+                    "in CSV, set TTLs with a " + KeyRecord.TTL + " column");
+        }
+        return new CsvRecordReader(name, text, linesBefore);
+    }
+
+    private static TransferRecord checked(KeyRecord item, String origin) {
+        Check.argument(item.key().length > 0, "the key is empty");
+        return new TransferRecord(item.key(), item.value(), item.life().ttl(), origin);
+    }
+
+    private static CtlException fault(String origin, String problem, Exception cause) {
+        return new CtlException(
+                ExitCode.USAGE, origin + ": " + problem, "correct the line, and repeat the command", cause);
+    }
+
+    /**
+     * Objects in any layout: one per line as {@code kv export} writes them, over many lines, in an array, or in an answer of
+     * etcd: {@code {"header":…,"kvs":[…],"count":2}}.
+     */
+    final class JsonRecordReader implements ImportRecordReader {
+        private static final ObjectReader TREE =
+                Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+        private final String name;
+        private final JsonParser json;
+        private final int linesBefore;
+        private final ExportDecoder records;
+        private boolean inArray;
+        private boolean inAnswer;
+        private long countInAnswer;
+
+        private JsonRecordReader(String name, BufferedReader text, int linesBefore, ExportDecoder records)
+                throws IOException {
+            this.name = name;
+            this.json = Json.mapper().getFactory().createParser(text).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
+            this.linesBefore = linesBefore;
+            this.records = records;
+        }
+
+        @Override
+        public TransferRecord next() throws IOException {
+            int line = 0;
+            String origin = name;
+            try {
+                while (true) {
+                    JsonNode node = null;
+                    line = 0;
+                    JsonToken token = json.nextToken();
+                    if (token == null) {
+                        records.end();
+                        return null;
+                    }
+                    if (token == JsonToken.END_ARRAY && inAnswer) {
+                        records.endOfAnswer(fields(), countInAnswer);
+                    } else if (token == (inArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
+                        inArray = !inArray;
+                    } else {
+                        line = linesBefore + json.currentTokenLocation().getLineNr();
+                        node = token == JsonToken.START_OBJECT && !inAnswer ? recordOrAnswer() : TREE.readTree(json);
+                    }
+                    if (node == null) {
+                        continue;
+                    }
+                    // An answer has all its records in one line.
+                    origin = inAnswer ? name + ": kvs[" + countInAnswer + "]" : name + ":" + line;
+                    countInAnswer++;
+                    Optional<KeyRecord> item = records.read(node, inAnswer);
+                    if (item.isPresent()) {
+                        return checked(item.get(), origin);
+                    }
+                }
+            } catch (StreamConstraintsException e) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        name + ":" + (linesBefore + json.currentLocation().getLineNr())
+                                + ": the record is too large or too deeply nested; a JSON string is limited to "
+                                + json.streamReadConstraints().getMaxStringLength() + " characters",
+                        "write a larger value with raftkvctl kv put KEY --file FILE",
+                        e);
+            } catch (JsonProcessingException e) {
+                throw notJson(e, line);
+            } catch (IllegalArgumentException e) {
+                throw fault(origin, e.getMessage(), e);
+            }
+        }
+
+        /** @return {@code null} for an answer of etcd; its records come next, if it has any */
+        private JsonNode recordOrAnswer() throws IOException {
+            ObjectNode fields = fields();
+            boolean isEmptyAnswer = fields.size() == 1 && fields.has("header");
+            return inAnswer || isEmptyAnswer ? null : fields;
+        }
+
+        /** The next fields of an object, up to its end or to the records of an answer. */
+        private ObjectNode fields() throws IOException {
+            inAnswer = false;
+            ObjectNode fields = Json.mapper().createObjectNode();
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                String field = json.currentName();
+                if (json.nextToken() == JsonToken.START_ARRAY && field.equals("kvs") && fields.has("header")) {
+                    inAnswer = true;
+                    countInAnswer = 0;
+                    break;
+                }
+                fields.set(field, TREE.readTree(json));
+            }
+            return plain(fields);
+        }
+
+        /** Consul's HTTP interface and PowerShell begin the names of fields with a capital. */
+        private static ObjectNode plain(ObjectNode fields) {
+            ObjectNode plain = Json.mapper().createObjectNode();
+            fields.fields().forEachRemaining(field -> {
+                String name = ExportDecoder.fieldName(field.getKey());
+                plain.set(name, fields.has(name) ? fields.get(name) : field.getValue());
+            });
+            return plain;
+        }
+
+        @Override
+        public List<String> losses() {
+            return records.losses();
+        }
+
+        /** @param begin line in which the record begins; 0 if the fault is between two records */
+        private CtlException notJson(JsonProcessingException problem, int begin) {
+            int line = linesBefore + problem.getLocation().getLineNr();
+            // After a comma, the end has no exception of its own.
+            if (problem instanceof JsonEOFException
+                    || problem.getOriginalMessage().startsWith("Unexpected end-of-input")) {
+                String missing = begin == 0 ? "the end of the array is missing" : "the end of this record is missing";
+                return new CtlException(
+                        ExitCode.USAGE,
+                        name + ":" + (begin == 0 ? line : begin) + ": not JSON: " + missing,
+                        "the file may be incomplete; recreate or correct it, and repeat the command",
+                        problem);
+            }
+            String where = begin > 0 && begin < line ? ", in the record that begins on line " + begin : "";
+            return fault(name + ":" + line, "not JSON: " + problem.getOriginalMessage() + where, problem);
+        }
+    }
+
+    /** Rows under a heading that names the columns {@code key} and {@code value}. */
+    final class CsvRecordReader implements ImportRecordReader {
+        private static final Set<String> COLUMNS =
+                Set.of("key", "value", "encoding", "key_encoding", "revision", KeyRecord.TTL);
+
+        private final String name;
+        private final CsvReader rows;
+        private final List<String> heading;
+
+        private CsvRecordReader(String name, BufferedReader text, int linesBefore) throws IOException {
+            this.name = name;
+            this.rows = new CsvReader(text, linesBefore + 1L);
+            List<String> first = heading(row());
+            // Excel writes the separator into a line of its own, and reads it there.
+            this.heading = first.equals(List.of("sep=")) ? heading(row()) : first;
+            rows.forgetPadding();
+            Optional<String> unknown =
+                    heading.stream().filter(cell -> !COLUMNS.contains(cell)).findFirst();
+            if (unknown.isPresent() && heading.containsAll(List.of("key", "value"))) {
+                throw fault(
+                        name + ":" + rows.line(),
+                        "unknown column '" + unknown.get() + "'; remove it (supported columns: "
+                                + String.join(", ", new TreeSet<>(COLUMNS)) + ")",
+                        null);
+            }
+            if (new HashSet<>(heading).size() < heading.size() || !heading.containsAll(List.of("key", "value"))) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        name + ":" + rows.line() + ": expected a JSON object or a CSV header",
+                        "write {\"key\":\"a\",\"value\":\"1\"} for each key, or begin a CSV file with key,value");
+            }
+        }
+
+        private static List<String> heading(List<String> row) {
+            return row == null
+                    ? List.of()
+                    : withoutEmptyEnd(row, 0).stream()
+                            .map(cell -> cell.strip().toLowerCase(Locale.ROOT))
+                            .toList();
+        }
+
+        @Override
+        public TransferRecord next() throws IOException {
+            List<String> row = row();
+            while (row != null && row.stream().allMatch(String::isBlank)) {
+                row = row(); // a spreadsheet's row that was emptied
+            }
+            if (row == null) {
+                return null;
+            }
+            withoutEmptyEnd(row, heading.size());
+            String origin = name + ":" + rows.line();
+            try {
+                Check.argument(
+                        row.size() == heading.size(),
+                        "%s cells, but the header has %s; quote any cell that contains a separator",
+                        row.size(),
+                        heading.size());
+                KeyRecord item = KeyRecord.of(
+                        cell(row, "key"),
+                        cell(row, "key_encoding"),
+                        cell(row, "value"),
+                        cell(row, "encoding"),
+                        cell(row, KeyRecord.TTL));
+                return checked(item, origin);
+            } catch (IllegalArgumentException e) {
+                throw fault(origin, e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public List<String> losses() {
+            return rows.paddedLine() == 0
+                    ? List.of()
+                    : List.of("spaces around a key or value are imported as part of it (first at " + name + ":"
+                            + rows.paddedLine() + "); remove them, or quote the cell if they are intended");
+        }
+
+        private List<String> row() throws IOException {
+            try {
+                return rows.next();
+            } catch (IllegalArgumentException e) {
+                throw fault(name + ":" + rows.line(), e.getMessage(), e);
+            }
+        }
+
+        /** Spreadsheets also write the columns that somebody once touched. */
+        private static List<String> withoutEmptyEnd(List<String> row, int sizeMin) {
+            while (row.size() > sizeMin && row.get(row.size() - 1).isEmpty()) {
+                row.remove(row.size() - 1);
+            }
+            return row;
+        }
+
+        private String cell(List<String> row, String column) {
+            int index = heading.indexOf(column);
+            return index < 0 ? "" : row.get(index);
+        }
+    }
+}

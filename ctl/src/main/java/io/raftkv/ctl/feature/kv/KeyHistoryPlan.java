@@ -1,0 +1,146 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.ctl.service.repository.BackupChain;
+import io.raftkv.ctl.service.repository.BackupChains;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Which logs tell the history of a cluster, in order, with as little to read as possible: a function of the catalogue.
+ *
+ * <p>A log is read from a state on, so each part begins with a full backup, or with the oldest state of a node. As soon
+ * as the log of a living node leads on from the end of an archive, it is taken instead of all later backups: it has no
+ * gaps.
+ *
+ * @param entries of one cluster, with archives that can be read
+ * @param living what a node still has
+ */
+record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living, Instant since, Instant until) {
+    private static final long TO_THE_END = Long.MAX_VALUE;
+
+    /** Empty when nothing tells more. */
+    Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> known) {
+        if (known.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
+            return Optional.empty();
+        }
+        for (long epoch : epochs()) {
+            boolean over = known.isPresent() ? epoch < known.get().epoch() : isOverBeforeStart(epoch);
+            if (!over && !opened(epoch).isAfter(until)) {
+                Optional<KeyHistorySegment> part = within(epoch, known.filter(end -> end.epoch() == epoch));
+                if (part.isPresent()) {
+                    return part;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    KeyHistoryPlan without(CatalogEntry damaged) {
+        List<CatalogEntry> others =
+                entries.stream().filter(entry -> !entry.equals(damaged)).toList();
+        return new KeyHistoryPlan(others, living, since, until);
+    }
+
+    /** Where the node's log has to follow a backup, because the node gives no older state than that of now. */
+    KeyHistoryPlan withoutPast() {
+        Optional<LiveWalRange> log = living.map(
+                whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
+        return new KeyHistoryPlan(entries, log, since, until);
+    }
+
+    KeyHistoryPlan withoutLiving() {
+        return new KeyHistoryPlan(entries, Optional.empty(), since, until);
+    }
+
+    /** An epoch is the second in which it began; only the first one of a cluster has the number 1. */
+    static Instant opened(long epoch) {
+        return Instant.ofEpochSecond(epoch);
+    }
+
+    private NavigableSet<Long> epochs() {
+        NavigableSet<Long> epochs = new TreeSet<>();
+        entries.forEach(entry -> epochs.add(entry.epoch()));
+        living.ifPresent(log -> epochs.add(log.epoch()));
+        return epochs;
+    }
+
+    private boolean isOverBeforeStart(long epoch) {
+        Long next = epochs().higher(epoch);
+        return next != null && !opened(next).isAfter(since);
+    }
+
+    private Optional<KeyHistorySegment> within(long epoch, Optional<KeyHistoryPosition> known) {
+        Optional<LiveWalRange> log = living.filter(each -> each.epoch() == epoch);
+        List<BackupChain> further = chains(epoch).stream()
+                .filter(chain -> known.isEmpty()
+                        || chain.end().last().index() > known.get().index())
+                .filter(chain -> beginMillis(chain) <= until.toEpochMilli())
+                .toList();
+        List<BackupChain> inTime = further.stream()
+                .filter(chain -> known.isPresent()
+                        ? chain.firstPoint().index() <= known.get().index()
+                        : beginMillis(chain) <= since.toEpochMilli())
+                .toList();
+        Optional<BackupChain> best = (inTime.isEmpty() ? earliest(further) : inTime)
+                .stream()
+                        .max(Comparator.comparingLong((BackupChain chain) -> reach(chain, log))
+                                .thenComparing(BackupChain::sizeBytes, Comparator.reverseOrder()));
+        boolean whole = log.filter(each -> each.firstIndex() == 1).isPresent();
+        boolean worse = best.isEmpty()
+                || whole
+                        && (inTime.isEmpty() || reach(best.get(), log) < TO_THE_END || isLarger(best.get(), log.get()));
+        if (log.isPresent() && worse) {
+            return Optional.of(new KeyHistorySegment(epoch, List.of(), true, true));
+        }
+        return best.map(chain -> new KeyHistorySegment(
+                epoch, chain.archives(), !isLateEnough(chain) && leadsOn(log, chain), reach(chain, log) == TO_THE_END));
+    }
+
+    private List<BackupChain> chains(long epoch) {
+        List<CatalogEntry> own =
+                entries.stream().filter(entry -> entry.epoch() == epoch).toList();
+        BackupChains chains = BackupChains.of(own);
+        return own.stream().flatMap(entry -> chains.chain(entry.id()).stream()).toList();
+    }
+
+    private static List<BackupChain> earliest(List<BackupChain> chains) {
+        long first = chains.stream()
+                .mapToLong(chain -> chain.firstPoint().index())
+                .min()
+                .orElse(0);
+        return chains.stream()
+                .filter(chain -> chain.firstPoint().index() == first)
+                .toList();
+    }
+
+    private long reach(BackupChain chain, Optional<LiveWalRange> log) {
+        return isLateEnough(chain) || leadsOn(log, chain)
+                ? TO_THE_END
+                : chain.end().last().index();
+    }
+
+    private boolean isLateEnough(BackupChain chain) {
+        return chain.end().lastStampMillis() >= until.toEpochMilli();
+    }
+
+    /** The last entry itself must be in the log: it shows that both are of one history. */
+    private static boolean leadsOn(Optional<LiveWalRange> log, BackupChain chain) {
+        return log.filter(each -> each.firstIndex() <= chain.end().last().index())
+                .isPresent();
+    }
+
+    private static boolean isLarger(BackupChain chain, LiveWalRange log) {
+        return chain.sizeBytes() >= log.sizeBytes();
+    }
+
+    /** Old entries of a catalogue lack the time of the snapshot. */
+    private static long beginMillis(BackupChain chain) {
+        Long begin = chain.firstPoint().stampMillis();
+        return begin == null ? chain.first().lastStampMillis() : begin;
+    }
+}

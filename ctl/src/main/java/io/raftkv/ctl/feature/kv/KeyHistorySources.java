@@ -1,0 +1,71 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.NoContextSelectedException;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.KeyFileOption;
+import io.raftkv.ctl.cli.RepositoryOption;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Where the past of a cluster is kept: in the backups of a repository, and in the log of a node. Either may be missing.
+ *
+ * @param nobody why no node gives its log
+ * @param unreachable why the repository cannot be read, for example because its disk is not mounted
+ */
+record KeyHistorySources(
+        Optional<ClusterArchives> archives,
+        Optional<LiveWalSource> living,
+        Optional<CtlException> nobody,
+        Optional<CtlException> unreachable) {
+
+    static KeyHistorySources find(Invocation invocation, RepositoryOption repository, KeyFileOption keyFile)
+            throws IOException {
+        Optional<ClusterStatus> status = status(invocation);
+        Optional<LiveWalSource> living = Optional.empty();
+        Optional<CtlException> nobody = Optional.empty();
+        try {
+            if (status.isPresent()) {
+                living = Optional.of(LiveWalSource.choose(invocation, status.get()));
+            }
+        } catch (CtlException e) {
+            nobody = Optional.of(e);
+        }
+        Optional<String> cluster = invocation.pinnedCluster().or(() -> status.map(ClusterStatus::clusterId));
+        try {
+            Optional<ClusterArchives> archives = ClusterArchives.find(invocation, repository, keyFile, cluster);
+            return new KeyHistorySources(archives, living, nobody, Optional.empty());
+        } catch (CtlException e) {
+            return withoutArchives(living, nobody, repository, e);
+        } catch (RemoteStorageException e) {
+            CtlException away =
+                    new CtlException(e.exitCode(), e.getMessage(), e.remedy().orElse(null), e);
+            return withoutArchives(living, nobody, repository, away);
+        }
+    }
+
+    /** Nobody can say "without the repository": where a node answers, that is better than nothing. */
+    private static KeyHistorySources withoutArchives(
+            Optional<LiveWalSource> living,
+            Optional<CtlException> nobody,
+            RepositoryOption repository,
+            CtlException why) {
+        if (living.isEmpty() || repository.isGiven() || why.exitCode() == ExitCode.USAGE) {
+            throw why;
+        }
+        return new KeyHistorySources(Optional.empty(), living, nobody, Optional.of(why));
+    }
+
+    /** A machine that only has the backups need not know any cluster. */
+    private static Optional<ClusterStatus> status(Invocation invocation) {
+        try {
+            return Optional.of(invocation.survey().take());
+        } catch (NoContextSelectedException backupsOnly) {
+            return Optional.empty();
+        }
+    }
+}

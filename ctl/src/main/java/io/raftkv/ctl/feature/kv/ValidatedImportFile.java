@@ -1,0 +1,190 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.TextEncodingException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A file of records that is read twice: first to see that all of it can be imported, then to import it. What can be
+ * read only once, such as a pipe, is kept in a temporary file, which has no name and so goes away with this process.
+ */
+final class ValidatedImportFile implements RecordSource {
+    /** An etcd snapshot is a bbolt database, which has this magic number after its first page header. */
+    private static final int BBOLT_MAGIC = 0xED0CDAED;
+
+    private static final int BBOLT_MAGIC_OFFSET = 16;
+
+    private final FileChannel file;
+    private final ImportRecordReader records;
+    private final long count;
+    private final long totalBytes;
+    private final List<String> losses;
+    private final TtlKeySummary timed;
+
+    private ValidatedImportFile(
+            FileChannel file,
+            ImportRecordReader records,
+            long count,
+            long totalBytes,
+            List<String> losses,
+            TtlKeySummary timed) {
+        this.timed = timed;
+        this.file = file;
+        this.records = records;
+        this.count = count;
+        this.totalBytes = totalBytes;
+        this.losses = losses;
+    }
+
+    /** @throws CtlException naming the first line that cannot be imported */
+    static ValidatedImportFile open(Path path, ImportFileOptions told) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new CtlException(ExitCode.USAGE, path + " is a directory", "--dir " + path);
+        }
+        if (Files.isRegularFile(path)) {
+            return check(path.toString(), FileChannel.open(path, StandardOpenOption.READ), told);
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            return keep(path.toString(), in, told);
+        }
+    }
+
+    /**
+     * The same for what can be read only once.
+     *
+     * @param name for messages
+     */
+    static ValidatedImportFile keep(String name, InputStream in, ImportFileOptions told) throws IOException {
+        Path temporary = Files.createTempFile("raftkvctl-import", null);
+        FileChannel file = FileChannel.open(
+                temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+            in.transferTo(Channels.newOutputStream(file));
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        return check(name, file, told);
+    }
+
+    private static ValidatedImportFile check(String name, FileChannel file, ImportFileOptions told) throws IOException {
+        try {
+            refuseEtcdSnapshot(name, file);
+            long count = 0;
+            long bytes = 0;
+            TtlKeySummary timed = TtlKeySummary.NONE;
+            DuplicateKeyDetector repeated = new DuplicateKeyDetector();
+            ImportRecordReader all = fromStart(name, file, told);
+            for (TransferRecord next = all.next(); next != null; next = all.next()) {
+                count++;
+                bytes += next.value().length;
+                repeated.look(next);
+                timed = timed.with(next);
+            }
+            List<String> losses = new ArrayList<>(all.losses());
+            losses.addAll(repeated.words());
+            return new ValidatedImportFile(file, fromStart(name, file, told), count, bytes, losses, timed);
+        } catch (TextEncodingException e) {
+            file.close();
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+        } catch (IOException | CtlException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    private static void refuseEtcdSnapshot(String name, FileChannel file) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        if (file.read(magic, BBOLT_MAGIC_OFFSET) == Integer.BYTES && magic.getInt(0) == BBOLT_MAGIC) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + " is an etcd snapshot (a bbolt database), which cannot be imported",
+                    "export the keys from a running etcd: etcdctl get \"\" --prefix --write-out=json >export.json");
+        }
+    }
+
+    private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions told)
+            throws IOException {
+        return ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), told);
+    }
+
+    /** Keys that a file has more than once: only one of the values stays. Looked for as long as the memory is worth it. */
+    private static final class DuplicateKeyDetector {
+        private static final long BYTES_MAX = 32L << 20;
+        private static final int EACH_BYTES = 100;
+        private static final int SHOWN_MAX = 5;
+
+        private final Map<Bytes, String> origins = new HashMap<>();
+        private final List<String> found = new ArrayList<>();
+        private long bytes;
+        private long count;
+
+        void look(TransferRecord record) {
+            if (bytes > BYTES_MAX) {
+                return;
+            }
+            String before = origins.put(Bytes.wrap(record.key()), record.origin());
+            if (before == null) {
+                bytes += record.key().length + EACH_BYTES;
+            } else if (++count <= SHOWN_MAX) {
+                found.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before + " and "
+                        + record.origin());
+            }
+        }
+
+        List<String> words() {
+            if (count > SHOWN_MAX) {
+                found.add((count - SHOWN_MAX) + " more duplicate keys");
+            }
+            return found;
+        }
+    }
+
+    long count() {
+        return count;
+    }
+
+    TtlKeySummary timed() {
+        return timed;
+    }
+
+    /** What is in the file but cannot be imported. */
+    List<String> losses() {
+        return losses;
+    }
+
+    @Override
+    public TransferRecord next() throws IOException {
+        return records.next();
+    }
+
+    @Override
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    @Override
+    public List<String> skipped() {
+        return List.of();
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

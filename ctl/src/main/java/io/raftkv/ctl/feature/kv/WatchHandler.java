@@ -1,0 +1,121 @@
+package io.raftkv.ctl.feature.kv;
+
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.cli.ChildCommand;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.util.DaemonThreads;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
+final class WatchHandler implements AutoCloseable {
+    static final String REVISION = "RAFTKVCTL_REVISION";
+
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private final Invocation invocation;
+    private final ChildCommand command;
+    /** The latest revision that no run has begun with. */
+    private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
+
+    private final InterruptHook interruption;
+    private Thread thread;
+    private Process running;
+    private boolean stopped;
+
+    WatchHandler(Invocation invocation, ChildCommand command) {
+        this.invocation = invocation;
+        this.command = command;
+        this.interruption = InterruptHook.run(this::stop);
+    }
+
+    /** @throws CtlException if there is no such program */
+    void begin(long revision) {
+        start(revision);
+        thread = DaemonThreads.start("reaction", () -> follow(revision));
+    }
+
+    /** Only from the thread that has called {@link #begin}. */
+    void ask(long revision) {
+        due.clear();
+        due.add(revision);
+    }
+
+    /** A run that has failed is repeated: it may have met an outage, and the next change may be weeks away. */
+    private void follow(long first) {
+        try {
+            long revision = first;
+            Optional<String> problem = awaitEnd();
+            Duration pause = FIRST_PAUSE;
+            while (true) {
+                if (problem.isEmpty()) {
+                    pause = FIRST_PAUSE;
+                    revision = due.take();
+                } else {
+                    warn(problem.get() + "; retrying in " + HumanDuration.of(pause));
+                    revision = Objects.requireNonNullElse(due.poll(pause.toMillis(), TimeUnit.MILLISECONDS), revision);
+                    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+                }
+                problem = run(revision);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** @return what went wrong */
+    private Optional<String> run(long revision) throws InterruptedException {
+        try {
+            start(revision);
+            return awaitEnd();
+        } catch (CtlException e) { // the program may be in the middle of an update
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    private synchronized void start(long revision) {
+        if (!stopped) {
+            running = command.start(List.of(), Map.of(REVISION, Long.toString(revision)));
+        }
+    }
+
+    private Optional<String> awaitEnd() throws InterruptedException {
+        int code = running.waitFor();
+        return code == 0 ? Optional.empty() : Optional.of(command.name() + " exited with code " + code);
+    }
+
+    private synchronized void warn(String line) {
+        if (!stopped) {
+            invocation.warn(line);
+        }
+    }
+
+    /** A run does not outlive the watch. */
+    private synchronized void stop() {
+        stopped = true;
+        if (running != null) {
+            List<ProcessHandle> children = running.descendants().toList();
+            running.destroy();
+            children.forEach(ProcessHandle::destroy);
+        }
+    }
+
+    @Override
+    public void close() {
+        interruption.close();
+        stop();
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.raftkv.ctl.feature.lock;
+
+import io.raftkv.ctl.base.host.LiveProcessState;
+import io.raftkv.ctl.base.host.ProcessIdentity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A process that kills a {@link ProcessTree} when raftkvctl cannot: at once when that is dead, and at the end of the safe time when it
+ * is stopped. It is no member of the family, so what stops the command does not stop it.
+ */
+final class LockWatchdog {
+    private static final int TIME_WAS_OVER = 3;
+    private static final Duration END_MAX = Duration.ofSeconds(5);
+    private static final long NANOS_PER_HUNDREDTH = 10_000_000;
+
+    /**
+     * Reads lines of the family's leader and the uptime, in hundredths of a second, until which it may run. That is a moment and
+     * not a length of time, because a line may be written late. {@code read} has no time limit in dash, so a timer writes "tick"
+     * into the same pipe; it holds no writing end while it sleeps, and so does not hide the end of raftkvctl.
+     */
+    private static final String SCRIPT = ProcessTree.FUNCTIONS + """
+            trap '' INT TERM HUP PIPE
+            mark=$1
+            look() {
+                read -r now idle </proc/uptime
+                left=$((limit - ${now%%.*} * 100 - 1${now#*.} + 100))
+                [ "$left" -gt 0 ] || exit %d
+                pause=1
+                [ "$left" -ge 100 ] || pause=0.$((left / 10))$((left %% 10))
+                { sleep "$pause"; echo tick >/proc/self/fd/3; } >/dev/null &
+            }
+            exec 3<&0
+            read -r leader limit || exit 0
+            trap 'kill_members; trap "" USR1; kill -USR1 0' EXIT
+            look
+            echo go
+            while read -r first second; do
+                if [ "$first" = tick ]; then look; else limit=$second; fi
+            done
+            exit 0
+            """.formatted(TIME_WAS_OVER);
+
+    /** Becomes the command when the guard has said on its stdout that it knows this process; never, if the guard ends before. */
+    private static final String GATE = "(read -r go <\"/proc/$1/fd/1\") || exit 125; shift; exec \"$@\"";
+
+    private final DetachedShell shell;
+    private final String mark;
+    private Process process;
+    private long toldNanos;
+
+    LockWatchdog(DetachedShell shell, String mark) throws IOException {
+        this.shell = shell;
+        this.mark = mark;
+        this.process = start();
+    }
+
+    private Process start() throws IOException {
+        return shell.builder(SCRIPT, "lock-guard", mark).start();
+    }
+
+    /** Returns a command line that executes its further arguments after the first call of {@link #allow}. */
+    List<String> gate() {
+        return shell.words(GATE, "lock", List.of(Long.toString(process.pid())));
+    }
+
+    /**
+     * Lets the family run until then. A guard that somebody has killed or stopped is replaced.
+     *
+     * @param untilNanos on {@link System#nanoTime}
+     */
+    void allow(ProcessTree family, long untilNanos) throws IOException {
+        if (hasStruck()) {
+            return;
+        }
+        if (!isAwake()) {
+            if (!hasStruckAtItsEnd()) {
+                process = start();
+                tell(family, untilNanos);
+            }
+        } else if (untilNanos != toldNanos) {
+            tell(family, untilNanos);
+        }
+    }
+
+    private boolean isAwake() throws IOException {
+        Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
+        return process.isAlive()
+                && identity.isPresent()
+                && identity.get().state().equals(Optional.of(LiveProcessState.RUNNING));
+    }
+
+    private boolean hasStruckAtItsEnd() {
+        process.destroyForcibly().onExit().join();
+        return hasStruck();
+    }
+
+    private void tell(ProcessTree family, long untilNanos) throws IOException {
+        // In this order, a pause between the two clocks makes the time shorter.
+        String uptime = Files.readString(DetachedShell.UPTIME);
+        long left = Math.floorDiv(untilNanos - System.nanoTime(), NANOS_PER_HUNDREDTH);
+        long limit = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", "")) + left;
+        try {
+            process.getOutputStream().write((family.leader() + " " + limit + "\n").getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream().flush();
+            toldNanos = untilNanos;
+        } catch (IOException justEnded) {
+            toldNanos = 0; // the next call sees why
+        }
+    }
+
+    /** Whether it has killed the family, because the time was over. */
+    boolean hasStruck() {
+        return !process.isAlive() && process.exitValue() == TIME_WAS_OVER;
+    }
+
+    /** It kills what is left of the family, and ends. */
+    void dismiss() throws InterruptedException {
+        try {
+            process.getOutputStream().close();
+        } catch (IOException endedBefore) {
+            // with a line that it did not read
+        }
+        if (!process.waitFor(END_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.ctl.feature.member;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextFile;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Confirmation;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code cluster create} and {@code cluster destroy}: a change in which everybody comes, or everybody leaves. */
+public final class ClusterLifecycleOperation extends MemberChangeOperation {
+    public ClusterLifecycleOperation(Invocation invocation) {
+        super(invocation);
+    }
+
+    private record ClusterChangeResult(String cluster, List<String> created, List<String> destroyed, long durationMs) {}
+
+    @Override
+    public String name() {
+        return "cluster";
+    }
+
+    @Override
+    String title(MemberChange change) {
+        return creates(change)
+                ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.come())
+                : "DESTROY the cluster " + change.cluster();
+    }
+
+    private static boolean creates(MemberChange change) {
+        return change.departures().isEmpty();
+    }
+
+    @Override
+    List<Step> steps(MemberChangeSteps members) {
+        if (!creates(members.change())) {
+            return members.ofDestruction();
+        }
+        List<Step> steps = new ArrayList<>(List.of(contextStep(members.change())));
+        if (members.change().closed() == null) {
+            steps.addAll(members.ofCreation(List.of()));
+            return steps;
+        }
+        SecureBootstrapSteps closed = new SecureBootstrapSteps(invocation, members.change(), members.operation());
+        steps.add(closed.authority());
+        steps.addAll(members.ofCreation(closed.credentials()));
+        steps.add(closed.login());
+        return steps;
+    }
+
+    @Override
+    boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
+        return creates(change)
+                ? confirmation.permits(plan, null)
+                : confirmation.aloud().permits(plan, change.cluster());
+    }
+
+    @Override
+    void prepare(MemberChange change) {
+        if (creates(change)) {
+            ContextStep context = contextStep(change);
+            if (change.closed() != null) {
+                invocation.certificates(change.cluster()).ensureAuthority(); // the context names its file
+            }
+            if (change.closed() != null || !context.isProven()) { // the token of an earlier cluster is of no use
+                context.act(ProgressListener.NONE);
+            }
+            invocation.requireContext(change.cluster());
+        }
+    }
+
+    /** A cluster that does not exist yet gives none, and one that is being stopped gives it before. */
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        return creates(Procedure.readParameters(parameters, MemberChange.class))
+                ? LeasePolicy.NONE
+                : new LeasePolicy(step -> step == 1, true, false);
+    }
+
+    @Override
+    public void tidy(Operation ended) {
+        super.tidy(ended);
+        MemberChange change = ended.parameters(MemberChange.class);
+        if (change.closed() != null) {
+            new SecureBootstrapSteps(invocation, change, ended.id()).tidy();
+        }
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        MemberChange change = done.parameters(MemberChange.class);
+        long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
+        CommandReport report = CommandReport.of(
+                "ClusterChanged", new ClusterChangeResult(change.cluster(), change.come(), change.gone(), millis));
+        String time = "  " + HumanDuration.of(Duration.ofMillis(millis));
+        if (creates(change)) {
+            report.line(change.cluster(), " is running with nodes " + String.join(", ", change.come()), time);
+            if (change.closed() != null) {
+                Path ca = invocation.certificates(change.cluster()).caFile();
+                report.line("  the cluster is secured: a client needs " + ca
+                                + " and a token from raftkvctl token create")
+                        .line("  keep a copy of " + ca.getParent()
+                                + " in a safe place: it contains the CA's private key");
+            }
+            return report.line("  next: raftkvctl --context " + change.cluster() + " status")
+                    .names(change.come());
+        }
+        report.line(change.cluster(), " is destroyed", time);
+        change.departures().stream()
+                .filter(departure -> departure.aside() != null)
+                .forEach(departure -> report.line("  set aside  ", departure.id() + ":" + departure.aside()));
+        return report.names(change.gone());
+    }
+
+    private ContextStep contextStep(MemberChange change) {
+        Context context = context(change.cluster(), change.places());
+        if (change.closed() != null) {
+            Path ca = invocation.certificates(change.cluster()).caFile();
+            context = context.withTls(new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
+        }
+        return new ContextStep("write the context " + change.cluster(), invocation, context);
+    }
+
+    static Context context(String name, List<NodeEntry> nodes) {
+        return Context.of(name, nodes.stream().map(NodeEntry::http).toList()).withNodes(nodes);
+    }
+
+    /**
+     * The context, through which all other steps find the machines. It is written before the operation begins, and a
+     * rollback takes it away. That of a destroyed cluster on the same machines may speak the other protocol.
+     */
+    record ContextStep(String name, Invocation invocation, Context context) implements Step {
+        @Override
+        public boolean isProven() {
+            return stored().filter(known -> isSecure(known) == isSecure(context))
+                    .isPresent();
+        }
+
+        private Optional<Context> stored() {
+            return invocation.contextStore().writable().context(context.name());
+        }
+
+        private static boolean isSecure(Context context) {
+            return context.nodes().stream()
+                    .anyMatch(node -> Endpoint.parse(node.http()).secure());
+        }
+
+        @Override
+        public boolean isBegunEarly() {
+            return true;
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            Context written = new Context(
+                    context.name(),
+                    stored().filter(Context::isProtected).isPresent(),
+                    context.clusterId(),
+                    context.endpoints(),
+                    context.tokenFile(),
+                    context.tls(),
+                    context.nodes(),
+                    stored().flatMap(Context::prometheus));
+            ContextFile file = invocation.contextStore().writable().with(written);
+            (file.contexts().size() == 1 ? file.withCurrent(context.name()) : file).save();
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            invocation.contextStore().writable().without(context.name()).save();
+            return UndoResult.UNDONE;
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.HumanSize;
+import io.raftkv.tls.CertificateChain;
+import io.raftkv.tls.CertificateNames;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Finds out whether a machine can become a node, before anything is changed there. Each problem has its remedy. */
+final class HostPreflightChecks {
+    /** Clocks that are set by the network differ by milliseconds. A restore to an instant goes by the leader's. */
+    private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(5);
+
+    private static final Duration REACH_MAX = Duration.ofSeconds(30);
+    private static final Pattern TLS_FILE = Pattern.compile("(raft\\.)?tls\\.(certificate|key|ca)");
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /** A connection is only opened and closed again. What answers with a refusal is reachable, and nobody listens. */
+    private static final String REACH = """
+            for target; do
+                host=${target%:*}
+                host=${host#[}
+                said=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "${host%]}" "${target##*:}" 2>&1)
+                case $?/$said in
+                    0/*) echo "$target OPEN" ;;
+                    124/*) echo "$target SILENT" ;;
+                    *refused*) echo "$target REFUSED" ;;
+                    *"not known"* | *resolution* | *"No address"*) echo "$target UNKNOWN" ;;
+                    *) echo "$target UNREACHABLE" ;;
+                esac
+            done
+            """;
+
+    private final Host host;
+
+    HostPreflightChecks(Host host) {
+        this.host = host;
+    }
+
+    /** What a connection to an address met. */
+    enum PortState {
+        OPEN("the port is already in use"),
+        REFUSED("connection refused"),
+        SILENT("connection timed out; a firewall may be blocking the port"),
+        UNKNOWN("the host name cannot be resolved"),
+        UNREACHABLE("the host is unreachable");
+
+        private final String words;
+
+        PortState(String words) {
+            this.words = words;
+        }
+    }
+
+    /** Whether commands run there, and as root. */
+    void requireAccess() {
+        host.require(host.privileged("true"));
+    }
+
+    /** @param service of the agent, which a new machine need not have */
+    void requireIdle(HostService service) {
+        try {
+            if (!service.status().isDown()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        host.node() + ": an agent is already running on the host",
+                        "if that agent is a member of this cluster, use its node ID; if it is not"
+                                + " needed, stop it: systemctl disable --now raftkv");
+            }
+        } catch (HostException e) {
+            if (e.problem() != HostProblem.SERVICE_UNKNOWN) {
+                throw e;
+            }
+        }
+    }
+
+    /** @param addresses of members that answer */
+    void requireWayTo(List<String> addresses) {
+        reach(host, addresses).forEach((address, reached) -> {
+            if (reached != PortState.OPEN) {
+                throw noWay(host.node(), address, reached);
+            }
+        });
+    }
+
+    /** @param addresses of this machine, where nobody may listen yet */
+    static void requireWayFrom(Host member, List<String> addresses) {
+        reach(member, addresses).forEach((address, reached) -> {
+            if (reached != PortState.REFUSED) {
+                throw noWay(member.node(), address, reached);
+            }
+        });
+    }
+
+    private static CtlException noWay(String from, String address, PortState reached) {
+        return new CtlException(
+                ExitCode.REFUSED,
+                "from " + from + " to " + address + ": " + reached.words,
+                reached == PortState.OPEN
+                        ? "stop the process that uses the port, or choose another port"
+                        : "members connect to each other's Raft and HTTP ports, in both directions: check names and firewalls");
+    }
+
+    private static Map<String, PortState> reach(Host from, List<String> addresses) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", REACH, "reach"));
+        command.addAll(addresses);
+        Map<String, PortState> reached = new LinkedHashMap<>();
+        for (String line : from.require(
+                        HostCommand.of(command.toArray(String[]::new)).within(REACH_MAX))
+                .lines()) {
+            int blank = line.lastIndexOf(' ');
+            reached.put(line.substring(0, blank), PortState.valueOf(line.substring(blank + 1)));
+        }
+        return reached;
+    }
+
+    /** Against the clock of a member. */
+    void requireSameTime(Host member) {
+        long difference = host.clock().millis() - member.clock().millis();
+        if (Math.abs(difference) > CLOCK_DIFFERENCE_MAX.toMillis()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    host.node() + ": its clock is " + HumanDuration.of(Duration.ofMillis(Math.abs(difference)))
+                            + (difference > 0 ? " ahead of" : " behind") + " the clock on " + member.node(),
+                    "enable NTP: timedatectl set-ntp true");
+        }
+    }
+
+    /**
+     * @param usable bytes
+     * @param needed for the data, besides what an agent keeps free
+     */
+    void requireRoom(long usable, long needed, long reserve) {
+        if (usable < needed + reserve) {
+            throw new CtlException(
+                    ExitCode.NO_ROOM,
+                    host.node() + ": the data directory has " + HumanSize.of(usable) + " free, but needs "
+                            + HumanSize.of(needed) + " for data and " + HumanSize.of(reserve)
+                            + " for the disk reserve",
+                    "free some disk space on the host, or use a larger disk");
+        }
+    }
+
+    /**
+     * Certificates and keys are each node's own, and cannot be copied.
+     *
+     * @param member has this configuration, and has to trust what is found here
+     * @param name under which clients and the other nodes will reach this machine by HTTPS
+     */
+    void requireCertificates(Host member, ConfigFile configuration, String name) throws IOException {
+        Map<String, String> files = new LinkedHashMap<>();
+        for (EffectiveSetting setting : configuration.settings()) {
+            if (TLS_FILE.matcher(setting.key()).matches()) {
+                setting.value().filter(value -> !value.isBlank()).ifPresent(file -> files.put(setting.key(), file));
+            }
+        }
+        for (Map.Entry<String, String> each : files.entrySet()) {
+            boolean there =
+                    host.run(host.privileged("test", "-s", each.getValue())).isSuccess();
+            if (!there) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        host.node() + ": there is no " + each.getValue() + ", which " + member.node() + " uses as "
+                                + each.getKey(),
+                        "copy the node's certificate, its key and the CA certificate to the host first");
+            }
+        }
+        for (String section : List.of("tls.", "raft.tls.")) {
+            String file = files.get(section + "certificate");
+            if (file == null) {
+                continue;
+            }
+            List<X509Certificate> chain =
+                    CertificateChain.of(certificates(host, file)).certificates();
+            CertificateNames names = CertificateNames.of(chain.get(0));
+            if (section.equals("tls.") && !names.include(name)) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        host.node() + ": the certificate in " + file + " is for " + names + ", not for " + name,
+                        "install a certificate that has " + name + " as a subject alternative name");
+            }
+            String authorities = files.get(section + "ca");
+            List<X509Certificate> trusted = authorities == null ? chain : certificates(member, authorities);
+            if (authorities != null && chain.stream().noneMatch(each -> PemFiles.isSigned(each, trusted))) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        host.node() + ": the certificate in " + file + " is not signed by any CA that " + member.node()
+                                + " trusts, in " + authorities,
+                        "install a certificate signed by the cluster's CA");
+            }
+        }
+    }
+
+    private static List<X509Certificate> certificates(Host from, String file) throws IOException {
+        return PemFiles.certificates(Path.of(file), from.read(file, FILE_BYTES_MAX));
+    }
+}

@@ -1,0 +1,439 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentBinaryReport;
+import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.ctl.service.credentials.JoiningNodeCertificate;
+import io.raftkv.datadir.DataLocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Looks at a cluster and at the machines that are to come or to go, and says what has to be done there. */
+final class MemberChangePlanner {
+    private static final Duration COPY_MAX = Duration.ofMinutes(10);
+
+    private final Invocation invocation;
+    private final ClusterStatus status;
+
+    MemberChangePlanner(Invocation invocation, ClusterStatus status) {
+        this.invocation = invocation;
+        this.status = status;
+    }
+
+    /** @throws CtlException when there is none, naming those that there are */
+    static NodeStatus member(ClusterStatus status, String id) {
+        return status.member(id)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "there is no member '" + id + "'",
+                        "members are "
+                                + String.join(
+                                        ", ",
+                                        status.members().stream()
+                                                .map(NodeStatus::id)
+                                                .toList())));
+    }
+
+    /** The agents judge it as well; this says it before anybody is asked, and to --dry-run. */
+    static void requireQuorum(ClusterStatus status, NodeStatus node) {
+        if (!node.isVoter()) {
+            return;
+        }
+        String id = node.id();
+        Quorum left = new Quorum(status.voters() - 1);
+        if (left.voters() == 0) {
+            throw new CtlException(ExitCode.REFUSED, id + " is the last voter and cannot be removed");
+        }
+        long answering = status.others(id, NodeStatus::isAnsweringVoter);
+        if (!left.isReachedBy(answering)) {
+            List<String> silent = status.nodes().stream()
+                    .filter(each -> each.isVoter() && !each.isAnsweringVoter())
+                    .map(NodeStatus::id)
+                    .filter(each -> !each.equals(id))
+                    .toList();
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "without " + id + " the cluster would lose quorum: " + left.majority() + " of the "
+                            + left.voters() + " remaining voters must be reachable from the leader, and only "
+                            + answering + (answering == 1 ? " is" : " are"),
+                    "bring back " + String.join(", ", silent) + ", or remove "
+                            + (silent.size() == 1 ? "it" : "one of them") + " first");
+        }
+    }
+
+    /** What one voter more or less means for the majority, spelled out for a plan. */
+    static String votersWith(ClusterStatus status, int more) {
+        Quorum before = new Quorum(status.voters());
+        Quorum after = new Quorum(status.voters() + more);
+        return "voters " + before.voters() + " → " + after.voters() + ", quorum " + before.majority() + " → "
+                + after.majority() + ", tolerated failures " + before.tolerates() + " → " + after.tolerates()
+                + after.evenWarning().map(warning -> " (" + warning + ")").orElse("");
+    }
+
+    /** A running member whose machine can be reached: the newcomer becomes like it. */
+    private record TemplateNode(NodeEntry entry, NodeStatus node, String file, String text, ConfigFile configuration) {
+        String value(String key) {
+            return configuration.settings().stream()
+                    .filter(setting -> setting.key().equals(key))
+                    .findFirst()
+                    .flatMap(EffectiveSetting::value)
+                    .orElse("");
+        }
+    }
+
+    /**
+     * A new machine. Everything that could keep it from joining is looked for first; only the program is brought there
+     * already.
+     *
+     * @param entry as the inventory will have it, apart from the data directory
+     * @param address of its Raft port
+     * @param agent empty for the program that the cluster runs
+     */
+    JoiningNode newcomer(NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent)
+            throws IOException {
+        refuseKnown(entry.id());
+        TemplateNode model = model();
+        NodeEntry complete = complete(entry, model);
+        List<ConfigEdit> edits = edits(complete, address, model);
+        ConfigEdit.apply("the configuration of " + complete.id(), model.text(), edits);
+        Host host = invocation.hosts().host(complete);
+        Host modelHost = invocation.hosts().host(model.entry());
+        ManagedNode node = invocation.cluster().node(complete);
+        HostPreflightChecks survey = new HostPreflightChecks(host);
+        long bytes;
+        AgentInstallSpec outfit;
+        try (ProgressBar progress = invocation.output().waiting("checking " + complete.id())) {
+            survey.requireAccess();
+            survey.requireIdle(node.service());
+            progress.note("checking connections to and from the other members");
+            survey.requireWayTo(
+                    addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
+            requireWayFromMembers(List.of(address, authority(complete.http())));
+            survey.requireSameTime(modelHost);
+            if (JoiningNodeCertificate.of(invocation.certificates(), model.entry(), model.configuration(), complete)
+                    .isEmpty()) {
+                survey.requireCertificates(
+                        modelHost,
+                        model.configuration(),
+                        Endpoint.parse(complete.http()).host());
+            }
+            bytes = usedBytes(invocation.cluster().node(model.entry()));
+            Long reserve = model.node().diskReserveBytes();
+            survey.requireRoom(
+                    node.files().view().usableBytes(complete.dataDirectory()), bytes, reserve == null ? 0 : reserve);
+            progress.note("copying the agent package");
+            outfit = outfit(node.service().software(), model, agent, edits);
+        }
+        return new JoiningNode(
+                MemberLocation.of(complete),
+                address,
+                UUID.randomUUID().toString(),
+                aside(node).orElse(null),
+                false,
+                nonvoter,
+                false,
+                bytes,
+                outfit);
+    }
+
+    /** From each whose machine can be reached now. */
+    private void requireWayFromMembers(List<String> addresses) {
+        for (NodeEntry entry : invocation.context().nodes()) {
+            if (status.node(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
+                continue;
+            }
+            Host member = invocation.hosts().host(entry);
+            try {
+                new HostPreflightChecks(member).requireAccess();
+            } catch (HostException noAccess) {
+                invocation.warn("connections from one member were not checked: " + noAccess.getMessage());
+                continue;
+            }
+            HostPreflightChecks.requireWayFrom(member, addresses);
+        }
+    }
+
+    private void refuseKnown(String id) {
+        status.member(id).ifPresent(node -> {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    id + " is already a member, at " + node.address(),
+                    "choose another ID; to rebuild this node on the same host: raftkvctl replace " + id);
+        });
+    }
+
+    private TemplateNode model() throws IOException {
+        Context context = invocation.context();
+        if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
+            throw new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
+        }
+        List<NodeStatus> candidates = status.members().stream()
+                .filter(node -> node.isUp() && !node.isChanging())
+                .filter(node -> context.node(node.id()).isPresent())
+                .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
+                .toList();
+        if (candidates.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the inventory of context " + context.name()
+                            + " has no running member to copy the configuration from",
+                    "raftkvctl context add " + context.name()
+                            + " --replace --node id=ID,http=http://HOST:8080,ssh=HOST,sudo=true");
+        }
+        NodeStatus node = candidates.get(0);
+        NodeEntry entry = context.node(node.id()).orElseThrow();
+        if (invocation.hosts().isPlayground(entry)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    context.name() + " is a playground: all of its nodes are on this machine",
+                    "raftkvctl playground start --nodes 5 --name larger");
+        }
+        String file = Optional.ofNullable(
+                        invocation.client().at(node.http()).config().file())
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.REFUSED,
+                        node.id() + " was started without a configuration file, so its configuration cannot be"
+                                + " copied to a new node",
+                        "install and configure the new host manually, then: raftkvctl join ID HOST"));
+        RemoteFile there = new RemoteFile(invocation.hosts().host(entry), file);
+        return new TemplateNode(entry, node, file, there.text(), there.settings());
+    }
+
+    /** With the settings of its model, it keeps its data in the same place, and speaks HTTPS if that one does. */
+    private static NodeEntry complete(NodeEntry entry, TemplateNode model) {
+        Endpoint own = Endpoint.parse(entry.http());
+        boolean secure = Endpoint.parse(model.entry().http()).secure();
+        return new NodeEntry(
+                entry.id(),
+                new Endpoint(secure, own.host(), own.port()).toString(),
+                entry.ssh(),
+                model.entry().service(),
+                model.entry().dataDir(),
+                entry.sudo());
+    }
+
+    private static String authority(String http) {
+        return Endpoint.parse(http).authority();
+    }
+
+    /** Raft and HTTP of each. */
+    private static List<String> addresses(List<NodeStatus> members) {
+        List<String> addresses = new ArrayList<>();
+        members.forEach(member -> {
+            addresses.add(member.address());
+            addresses.add(authority(member.http()));
+        });
+        return addresses;
+    }
+
+    /** What a node has for itself alone. */
+    private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode model) {
+        String members =
+                String.join(",", status.members().stream().map(NodeStatus::http).toList());
+        return List.of(
+                new ConfigEdit("raft.node_id", entry.id()),
+                new ConfigEdit("raft.raft_addr", listens(model.value("raft.raft_addr"), address)),
+                new ConfigEdit("raft.advertise_addr", address),
+                new ConfigEdit("raft.join_addr", members),
+                new ConfigEdit("raft.bootstrap", "false"),
+                new ConfigEdit("server.http_addr", listens(model.value("server.http_addr"), authority(entry.http()))),
+                new ConfigEdit("server.advertise_http", entry.http()));
+    }
+
+    /** On all addresses of the machine where the model does so, else on the node's own. */
+    private static String listens(String model, String own) {
+        return isEverywhere(model) ? port(own) : own;
+    }
+
+    private static boolean isEverywhere(String address) {
+        return address.matches("(0\\.0\\.0\\.0|\\[::])?(:.*)?");
+    }
+
+    /** With its colon. */
+    private static String port(String address) {
+        return address.substring(address.lastIndexOf(':'));
+    }
+
+    private AgentInstallSpec outfit(
+            AgentInstallation software, TemplateNode model, Optional<AgentPackage> given, List<ConfigEdit> edits)
+            throws IOException {
+        Optional<String> before = software.installed();
+        String mark;
+        if (given.isPresent()) {
+            mark = software.bring(given.get(), COPY_MAX);
+        } else {
+            Path directory = Files.createTempDirectory("raftkvctl");
+            try {
+                AgentInstallation there =
+                        invocation.hosts().service(model.entry()).software();
+                mark = software.bring(there.fetch(directory), COPY_MAX);
+            } finally {
+                Files.deleteIfExists(directory.resolve("raftkv-agent"));
+                Files.deleteIfExists(directory);
+            }
+        }
+        String version = version(software, mark, model);
+        return new AgentInstallSpec(
+                mark, version, before.orElse(null), model.entry().id(), model.file(), edits);
+    }
+
+    /** Both write one log, so a newcomer begins with the version that the others have. */
+    private String version(AgentInstallation software, String mark, TemplateNode model) {
+        String cluster = model.node().version();
+        AgentBinaryReport report;
+        try {
+            report = software.examine(mark);
+        } catch (HostException e) {
+            if (e.problem() != HostProblem.HOST_COMMAND_FAILED) {
+                throw e;
+            }
+            return cluster; // Java is missing, and comes with the package
+        }
+        String version = report.program().version();
+        if (!version.equals(cluster)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the package contains raftkv-agent " + version + ", but "
+                            + model.entry().id() + " runs " + cluster,
+                    "omit --package to copy the agent from " + model.entry().id()
+                            + ". To change the version on all nodes: raftkvctl upgrade run");
+        }
+        return version;
+    }
+
+    private static long usedBytes(ManagedNode node) throws IOException {
+        return node.files().view().usedBytes(node.dataDirectory());
+    }
+
+    /** @return where data goes that is there, so that nothing is lost; empty when there is none */
+    static Optional<String> aside(ManagedNode node) throws IOException {
+        Path data = node.dataDirectory();
+        Optional<Path> aside = node.files().asideForRemoved(data);
+        boolean mounted = aside.filter(path -> path.startsWith(data)).isPresent();
+        return mounted || hasData(node, aside) ? aside.map(Path::toString) : Optional.empty();
+    }
+
+    static boolean hasData(ManagedNode node) throws IOException {
+        return hasData(node, node.files().asideForRemoved(node.dataDirectory()));
+    }
+
+    private static boolean hasData(ManagedNode node, Optional<Path> aside) throws IOException {
+        return aside.isPresent()
+                && node.data(new DataLocation(node.dataDirectory(), aside, "plan"))
+                        .isTaken();
+    }
+
+    /** A node that begins anew on its own machine, with nothing but its name. */
+    JoiningNode comeback(String id) throws IOException {
+        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        Optional<NodeStatus> member = status.member(id);
+        member.ifPresent(each -> requireQuorum(status, each));
+        NodeStartupConfig next =
+                NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
+        requireSomebodyToAsk(next, id);
+        ManagedNode node = invocation.cluster().node(entry);
+        boolean ran = node.service().status().state() == ServiceState.RUNNING;
+        long bytes = usedBytes(node);
+        return new JoiningNode(
+                MemberLocation.of(entry),
+                address(next, entry, member),
+                UUID.randomUUID().toString(),
+                aside(node).orElse(null),
+                ran,
+                member.filter(each -> !each.isVoter() && !each.isChanging()).isPresent(),
+                true,
+                bytes,
+                null);
+    }
+
+    /** A founder's configuration may name nobody else. */
+    private void requireSomebodyToAsk(NodeStartupConfig next, String id) {
+        boolean nobody =
+                next.next().value("raft.join_addr").filter(String::isBlank).isPresent();
+        if (nobody) {
+            String others = String.join(
+                    "\", \"",
+                    status.nodes().stream()
+                            .filter(each -> each.isMember() && !each.id().equals(id))
+                            .map(NodeStatus::http)
+                            .toList());
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the configuration of " + id + " lists no other member to join through",
+                    "on " + id + ", edit " + next.file() + " to set raft.join_addr: [\"" + others
+                            + "\"], then run this command again");
+        }
+    }
+
+    /** Where its next start will listen. Its configuration wins over what the cluster remembers: it may have moved. */
+    private static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
+        String listens = next.next().value("raft.raft_addr").orElse(":7000");
+        return next.next()
+                .value("raft.advertise_addr")
+                .filter(text -> !text.isBlank())
+                .or(() -> Optional.of(listens).filter(text -> !isEverywhere(text)))
+                .or(() -> member.map(NodeStatus::address))
+                .orElseGet(() -> Endpoint.parse(entry.http()).host() + port(listens));
+    }
+
+    /**
+     * A node that leaves, and what becomes of its machine. One that cannot be reached has no place in the result.
+     *
+     * @param remarks gets a line about its machine
+     */
+    LeavingNode departure(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
+        if (!wipes) {
+            remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
+            return new LeavingNode(id, null, null, false, false);
+        }
+        NodeEntry entry = NodeArgument.entry(invocation.context(), id);
+        ManagedNode node = invocation.cluster().node(entry);
+        try {
+            node.service().status();
+            Optional<String> aside = aside(node);
+            remarks.add(aside.map(path -> deletes
+                            ? "THE DATA OF " + id + " IS DELETED; the other members have a full copy"
+                            : "the data of " + id + " is kept on its host, in " + path)
+                    .orElse("there is no data on the host of " + id));
+            return new LeavingNode(id, MemberLocation.of(entry), aside.orElse(null), false, deletes);
+        } catch (HostException e) {
+            if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
+                throw e;
+            }
+            // Aloud, because a plan that was confirmed in advance is not shown.
+            invocation.warn("the host of " + id
+                    + " is unreachable, so it is not wiped. If the host comes back, its agent is fenced; stop"
+                    + " the agent with: systemctl disable --now raftkv");
+            remarks.add("the host of " + id + " is not changed");
+            return new LeavingNode(id, null, null, false, false);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentPackage;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.OptionValues;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** How a machine is reached that is to become a node, and what it gets. */
+final class NewHostOptions {
+    private static final int RAFT_PORT = 7000;
+
+    @Option(
+            names = "--package",
+            paramLabel = "FILE",
+            description =
+                    "The raftkv-agent package to install, as .deb or .rpm (default: copy the agent from a member).")
+    private Path file;
+
+    @Option(
+            names = "--ssh",
+            paramLabel = "TARGET",
+            description = "SSH destination of the new host (default: HOST). The SSH user needs sudo.")
+    private String ssh;
+
+    boolean isGiven() {
+        return file != null || ssh != null;
+    }
+
+    Optional<AgentPackage> agent() throws IOException {
+        return file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
+    }
+
+    /** @param http {@code null} for the usual port of the host */
+    NodeEntry entry(String id, String address, String http) {
+        String host = address.substring(0, address.lastIndexOf(':'));
+        String target = ssh == null ? host.replaceAll("[\\[\\]]", "") : ssh;
+        return entry(id, Endpoint.parse(http == null ? host : http), target);
+    }
+
+    /** With root's rights through sudo, which a user who is root does not need. */
+    static NodeEntry entry(String id, Endpoint http, String ssh) {
+        return OptionValues.parse(
+                () -> new NodeEntry(id, http.toString(), Optional.of(ssh), Optional.empty(), Optional.empty(), true));
+    }
+
+    /** @param host as given, with or without a port */
+    static String raftAddress(String host) {
+        int colon = host.lastIndexOf(':');
+        boolean hasPort = colon >= 0 && host.indexOf(']') < colon;
+        if (host.isBlank() || (hasPort && !host.substring(colon + 1).matches("\\d{1,5}"))) {
+            throw new CtlException(ExitCode.USAGE, "'" + host + "' is not a Raft address", "HOST or HOST:PORT");
+        }
+        return hasPort ? host : host + ":" + RAFT_PORT;
+    }
+}

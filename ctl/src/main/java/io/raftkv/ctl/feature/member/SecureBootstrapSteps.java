@@ -1,0 +1,210 @@
+package io.raftkv.ctl.feature.member;
+
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.InitialAccess;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.credentials.ClusterCertificates;
+import io.raftkv.ctl.service.credentials.JwtSecret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps that a new cluster needs, besides those of its members, to be closed from its first start on. */
+final class SecureBootstrapSteps {
+    private final Invocation invocation;
+    private final MemberChange change;
+    private final String operation;
+    private final ClusterCertificates certificates;
+
+    SecureBootstrapSteps(Invocation invocation, MemberChange change, String operation) {
+        this.invocation = invocation;
+        this.change = change;
+        this.operation = operation;
+        this.certificates = invocation.certificates(change.cluster());
+    }
+
+    Step authority() {
+        return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates);
+    }
+
+    /** Once the package is installed everywhere, and before any configuration names them. */
+    List<Step> credentials() {
+        List<Step> steps = new ArrayList<>();
+        change.arrivals().forEach(arrival -> steps.add(new CertificateStep(arrival)));
+        steps.add(JwtSecret.forAll(invocation.hosts(), change.places()));
+        return steps;
+    }
+
+    /** Once the cluster serves. */
+    Step login() {
+        return new LoginStep(
+                "store an administrator's token for you in the context",
+                invocation,
+                change.come().get(0));
+    }
+
+    /** Takes away what only the proofs needed. */
+    void tidy() {
+        change.arrivals().forEach(arrival -> new CertificateStep(arrival).tidy());
+    }
+
+    private record CreateCaStep(String name, ClusterCertificates certificates) implements Step {
+        @Override
+        public boolean isProven() {
+            return certificates.hasAuthority();
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            certificates.ensureAuthority();
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            return UndoResult.undone("the CA stays in " + certificates.caFile().getParent() + " for the next attempt");
+        }
+    }
+
+    /**
+     * What an earlier cluster left on the host is set aside: its CA must not let anybody into this one. The directory that
+     * gets it appears whole or not at all, and tells that this step has begun.
+     */
+    private final class CertificateStep implements Step {
+        /** Before each script: the directory for what was there, and then the two files. */
+        private static final String PLACES = "set -eu; aside=$1; own=$2; shift\n";
+
+        private static final String SET_ASIDE = """
+                if [ ! -d "$aside" ]; then
+                    [ -d "${own%/*}" ] || mkdir -m 755 -- "${own%/*}"
+                    mkdir -p -m 700 -- "$aside.part"
+                    for file; do [ ! -e "$file" ] || cp -a -- "$file" "$aside.part"; done
+                    sync -f -- "$aside.part"
+                    mv -T -- "$aside.part" "$aside"
+                    sync -- "${own%/*}"
+                fi
+                rm -f -- "$@"
+                """;
+
+        private static final String IS_NEW = """
+                [ -d "$aside" ] && [ -f "$own" ] && [ ! -L "$own" ] && ! cmp -s -- "$own" "$aside/${own##*/}"
+                """;
+
+        private static final String TAKE_BACK = """
+                if [ -d "$aside" ]; then
+                    rm -f -- "$@"
+                    cp -a -- "$aside"/* "${own%/*}" 2>/dev/null || [ -z "$(ls -A -- "$aside")" ]
+                    sync -f -- "$aside"
+                    mv -T -- "$aside" "$aside.part"
+                fi
+                rm -rf -- "$aside.part"
+                """;
+
+        private static final String TIDY = """
+                [ ! -d "$aside" ] || rmdir --ignore-fail-on-non-empty -- "$aside"
+                """;
+
+        private final JoiningNode arrival;
+        private final NodeEntry node;
+
+        CertificateStep(JoiningNode arrival) {
+            this.arrival = arrival;
+            this.node = arrival.place().entry();
+        }
+
+        @Override
+        public String name() {
+            return node.id() + ": give it a certificate";
+        }
+
+        @Override
+        public boolean isProven() {
+            return host().run(command(IS_NEW, "check the certificate")).isSuccess();
+        }
+
+        /** A machine that had no Java could not run the package before it was installed. */
+        @Override
+        public void requireReady() {
+            if (arrival.instance() == null) {
+                InitialAccess.requireClosable(
+                        invocation
+                                .hosts()
+                                .service(node)
+                                .software()
+                                .examine(arrival.outfit().mark())
+                                .program(),
+                        "raftkvctl op abort " + operation + "; then use a newer package or --access unsecured");
+            }
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            host().require(command(SET_ASIDE, "set the previous certificates aside"));
+            certificates.give(node, change.closed().names());
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            host().require(command(TAKE_BACK, "roll back the certificate"));
+            return UndoResult.UNDONE;
+        }
+
+        void tidy() {
+            host().require(command(TIDY, "clean up the certificates"));
+        }
+
+        private Host host() {
+            return invocation.hosts().host(node);
+        }
+
+        /** @param what it does, for messages */
+        private HostCommand command(String script, String what) {
+            String own = certificates.nodeFile(node);
+            Path aside = Path.of(own).resolveSibling("before-" + operation);
+            return host().privileged(
+                            "sh", "-c", PLACES + script, what, aside.toString(), own, certificates.caFile(node));
+        }
+    }
+
+    /** @param node whose host vouches for the operator */
+    private record LoginStep(String name, Invocation invocation, String node) implements Step {
+        /** With the context's own token, whichever one this command was given. */
+        @Override
+        public boolean isProven() {
+            Context context = invocation.context();
+            Optional<String> token = context.tokenFile().filter(Files::exists).map(GlobalOptions::readToken);
+            if (token.isEmpty()) {
+                return false;
+            }
+            try (AgentClient agents = AgentClient.of(context, token, invocation.timeout())) {
+                return agents.whoAmI().isAdministrator();
+            } catch (CtlException notTaken) {
+                return false;
+            }
+        }
+
+        @Override
+        public void act(ProgressListener listener) throws IOException {
+            invocation.login().throughHostOf(NodeArgument.entry(invocation.context(), node));
+            invocation.readContextAgain();
+        }
+
+        /** The token ends with the data of the cluster, and the context that names it is removed. */
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            return UndoResult.UNDONE;
+        }
+    }
+}

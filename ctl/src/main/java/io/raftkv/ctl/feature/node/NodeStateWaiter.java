@@ -1,0 +1,79 @@
+package io.raftkv.ctl.feature.node;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.InterruptHook;
+import io.raftkv.ctl.base.output.ProgressBar;
+import io.raftkv.ctl.cli.Invocation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** What starting and stopping a node have in common: waiting for the cluster to reach a state. */
+final class NodeStateWaiter {
+
+    private final Invocation invocation;
+    private final Deadline deadline;
+    private final Duration timeout;
+
+    private record NodeChangeResult(String node, String service, String agent) {}
+
+    /** @param usual how long it may take when the user does not say */
+    NodeStateWaiter(Invocation invocation, Duration usual) {
+        this.invocation = invocation;
+        this.timeout = invocation.givenTimeout().orElse(usual);
+        this.deadline = Deadline.in(timeout);
+    }
+
+    /** What Ctrl-C says, until closed: both changes can be repeated. */
+    InterruptHook interruption() {
+        return InterruptHook.tell(
+                invocation.output(),
+                () -> "interrupted: the change continues in the background; to wait for it, run the same"
+                        + " command again");
+    }
+
+    Duration left() {
+        return deadline.left();
+    }
+
+    /**
+     * @param what is waited for
+     * @param otherwise what is wrong when it does not come in time
+     * @return the status in which {@code condition} holds
+     */
+    ClusterStatus await(String what, String otherwise, Predicate<ClusterStatus> condition, String remedy) {
+        Cluster cluster = invocation.cluster();
+        try (ProgressBar progress = invocation.output().waiting("waiting for " + what)) {
+            return cluster.patience()
+                    .answer(
+                            deadline.left(),
+                            () -> {
+                                ClusterStatus clusterStatus = cluster.status();
+                                progress.note(clusterStatus.verdict().toString());
+                                return Optional.of(clusterStatus).filter(condition);
+                            },
+                            () -> new CtlException(
+                                    ExitCode.TIMEOUT, otherwise + " within " + HumanDuration.of(timeout), remedy));
+        }
+    }
+
+    CommandReport report(ClusterStatus clusterStatus, String id, ServiceStatus status) {
+        NodeStatus node = clusterStatus.node(id).orElseThrow();
+        return CommandReport.of(
+                        "NodeChange", new NodeChangeResult(id, status.state().word(), node.state()))
+                .line(id, "  service " + status.state().word(), "  agent " + node.state(), role(node))
+                .name(id);
+    }
+
+    private static String role(NodeStatus node) {
+        return node.isUp() ? "  " + node.role() : "";
+    }
+}

@@ -1,0 +1,177 @@
+package io.raftkv.ctl.feature.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** {@code node restart}: a rolling change of nothing but the processes. */
+public final class RollingRestartOperation implements OperationKind {
+    private final Invocation invocation;
+
+    public RollingRestartOperation(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    private record RestartResult(List<String> restarted, long durationMs) {}
+
+    @Override
+    public String name() {
+        return "restart";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        Procedure now = procedure(operation.parameters(RollingUpdate.class));
+        List<Step> steps = LegacyRestartStep.of(operation.begun().steps(), now.steps());
+        return new Procedure(
+                now.kind(), now.title(), now.subject(), now.clusterId(), now.parameters(), steps, now.consequences());
+    }
+
+    Procedure procedure(RollingUpdate change) {
+        NodeUpdate edit = new Restart(this::service);
+        return Procedure.ofContext(
+                name(),
+                title(change),
+                change.cluster(),
+                change.clusterId(),
+                change,
+                change.steps(invocation.cluster(), edit),
+                change.consequences(edit));
+    }
+
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        return RollingUpdate.of(parameters).lease();
+    }
+
+    private String service(String node) {
+        NodeEntry entry = invocation.context().node(node).orElseThrow();
+        return "service " + entry.serviceName() + " on " + entry.ssh().orElse("this machine");
+    }
+
+    private static String title(RollingUpdate change) {
+        List<String> ids = change.ids();
+        return ids.size() == 1
+                ? "Restart " + ids.get(0) + " of " + change.cluster()
+                : "Restart " + ids.size() + " nodes of " + change.cluster() + ", one after another";
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        RollingUpdate change = done.parameters(RollingUpdate.class);
+        long millis = done.lastMillis() - done.begun().atMillis();
+        return CommandReport.of("Restarted", new RestartResult(change.ids(), millis))
+                .line(
+                        "restarted ",
+                        String.join(", ", change.ids()),
+                        " of ",
+                        change.cluster(),
+                        "  " + HumanDuration.of(Duration.ofMillis(Math.max(0, millis))))
+                .names(change.ids());
+    }
+
+    /**
+     * Changes nothing: another process is the proof.
+     *
+     * @param service how that of a node is called in the plan, with its host
+     */
+    public record Restart(Function<String, String> service) implements NodeUpdate {
+        @Override
+        public boolean favoursLeading() {
+            return false;
+        }
+
+        @Override
+        public String words(RollingUpdateTarget node) {
+            String named = service.apply(node.id());
+            if (node.hung()) {
+                return "stop " + named + ", which runs and does not answer, start it, let it catch up";
+            }
+            return (node.bootId() == null ? "start " + named + ", which is down" : "drain it, restart " + named)
+                    + ", let it catch up";
+        }
+
+        @Override
+        public Duration trial() {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public boolean isMade(String node) {
+            return true;
+        }
+
+        @Override
+        public void make(String node) {}
+
+        @Override
+        public boolean isTakenBack(String node) {
+            return true;
+        }
+
+        @Override
+        public void takeBack(String node) {}
+    }
+
+    /**
+     * A step of a restart that version 1.0 or 1.1 began. It had up to three for a node; the last of them does it all now,
+     * and each of them takes it all back.
+     */
+    public record LegacyRestartStep(String name, Step whole, boolean isLast) implements Step {
+        /** @param names as the journal has them, each beginning with the node's id and a colon */
+        public static List<Step> of(List<String> names, List<Step> now) {
+            if (names.equals(now.stream().map(Step::name).toList())) {
+                return now;
+            }
+            List<Step> steps = new ArrayList<>();
+            int node = 0;
+            for (int i = 0; i < names.size() && node < now.size(); i++) {
+                boolean last = i + 1 == names.size() || !id(names.get(i + 1)).equals(id(names.get(i)));
+                steps.add(new LegacyRestartStep(names.get(i), now.get(node), last));
+                node += last ? 1 : 0;
+            }
+            return steps;
+        }
+
+        private static String id(String name) {
+            return name.replaceFirst(":.*", "");
+        }
+
+        @Override
+        public boolean isProven() throws IOException {
+            return !isLast || whole.isProven();
+        }
+
+        @Override
+        public void requireReady() throws IOException {
+            whole.requireReady();
+        }
+
+        @Override
+        public void act(ProgressListener listener) throws IOException {
+            whole.act(listener);
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) throws IOException {
+            return whole.undo(listener);
+        }
+    }
+}

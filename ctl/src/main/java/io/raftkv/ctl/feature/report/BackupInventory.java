@@ -1,0 +1,101 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.NamedRepository;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.LastClusterDrills;
+import io.raftkv.ctl.service.repository.RecordedDrill;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads what a repository, and those that get its copies, hold of one cluster. */
+final class BackupInventory {
+    private final Invocation invocation;
+    private final Optional<String> cluster;
+    private final Duration maxAge;
+
+    BackupInventory(Invocation invocation, Optional<String> cluster, Duration maxAge) {
+        this.invocation = invocation;
+        this.cluster = cluster;
+        this.maxAge = maxAge;
+    }
+
+    /** @throws CtlException if the option names no repository */
+    PartialResult<ClusterBackupSummary> of(RepositoryOption option) {
+        NamedRepository first;
+        try {
+            first = option.location(invocation);
+        } catch (CtlException e) {
+            if (option.isGiven() || e.exitCode() != ExitCode.USAGE) {
+                throw e;
+            }
+            String why = e.getMessage() + " (--repo)";
+            return invocation.contextStore().repositories().isEmpty()
+                    ? PartialResult.absent(why)
+                    : PartialResult.failure(why);
+        }
+        if (cluster.isEmpty()) {
+            return PartialResult.failure(
+                    "no node reported the cluster ID, so this cluster's backups cannot be identified");
+        }
+        List<NamedRepository> all = new ArrayList<>(List.of(first));
+        all.addAll(ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, first)));
+        List<ClusterBackupSummary> found = new ArrayList<>();
+        List<String> gaps = new ArrayList<>();
+        for (NamedRepository each : all) {
+            try {
+                found.add(read(each, option.isGiven() ? " --repo " + typed(first) : "", !each.equals(first)));
+            } catch (IOException | CtlException e) {
+                gaps.add("repository " + each.name() + ": " + ReportCollector.words(e));
+            }
+        }
+        return new PartialResult<>(found, gaps, !gaps.isEmpty(), !found.isEmpty());
+    }
+
+    /** Without the settings of its address. */
+    private String typed(NamedRepository repository) {
+        boolean named = invocation.contextStore().repositories().contains(repository);
+        return named
+                ? repository.name()
+                : HostCommand.of(repository.address().key()).line();
+    }
+
+    /** Why a run or a drill failed is left out: that may name a key. */
+    private ClusterBackupSummary read(NamedRepository location, String option, boolean copy) throws IOException {
+        Repository repository = RepositoryOption.open(invocation, location);
+        String id = cluster.orElseThrow();
+        LastClusterDrills drills = repository.lastDrills().of(cluster);
+        return new ClusterBackupSummary(
+                location.name(),
+                option,
+                copy,
+                repository.proven().stream()
+                        .filter(entry -> entry.clusterId().equals(id))
+                        .map(entry -> new ReportedBackup(
+                                Instant.ofEpochMilli(entry.createdMillis()), entry.sizeBytes(), entry.parent() == null))
+                        .toList(),
+                CatalogEntry.newest(repository.ofCluster(id))
+                        .map(CatalogEntry::id)
+                        .filter(repository.flaws()::containsKey),
+                repository.lastRun().filter(run -> run.exitCode() != 0).isPresent(),
+                time(drills.good()),
+                time(drills.failed()),
+                ScheduledRuns.of(invocation.environment(), RepositoryOption.owner(invocation, location)),
+                maxAge);
+    }
+
+    private static Optional<Instant> time(RecordedDrill drill) {
+        return Optional.ofNullable(drill)
+                .map(known -> Instant.ofEpochMilli(known.outcome().atMillis()));
+    }
+}

@@ -1,0 +1,115 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.service.history.NodeHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * What all nodes remember of one stretch of time, seen together.
+ *
+ * @param nodes the samples of each node, the oldest first
+ */
+record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<HistorySample>> nodes) {
+    static final List<HistoryMetric> REQUESTS =
+            List.of(HistoryMetric.GETS, HistoryMetric.PUTS, HistoryMetric.DELETES, HistoryMetric.LISTS);
+    static final List<HistoryMetric> FAILURES = List.of(HistoryMetric.REFUSALS, HistoryMetric.ERRORS);
+
+    static ClusterMetricsHistory of(HistoryResolution step, List<NodeHistory> pasts) {
+        SortedMap<String, List<HistorySample>> nodes = new TreeMap<>();
+        pasts.forEach(past -> nodes.put(past.id(), past.samples()));
+        return new ClusterMetricsHistory(step, nodes);
+    }
+
+    /** The samples that begin at this time or later. */
+    ClusterMetricsHistory from(Instant time) {
+        return only(sample -> !sample.time().isBefore(time));
+    }
+
+    ClusterMetricsHistory before(Instant time) {
+        return only(sample -> sample.time().isBefore(time));
+    }
+
+    private ClusterMetricsHistory only(Predicate<HistorySample> wanted) {
+        SortedMap<String, List<HistorySample>> part = new TreeMap<>();
+        nodes.forEach(
+                (id, samples) -> part.put(id, samples.stream().filter(wanted).toList()));
+        return new ClusterMetricsHistory(step, part);
+    }
+
+    boolean isEmpty() {
+        return nodes.values().stream().allMatch(List::isEmpty);
+    }
+
+    long sum(List<HistoryMetric> measures) {
+        return sums(measures).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** For each minute or hour in which any node ran, the sum over all nodes. */
+    NavigableMap<Instant, Long> sums(List<HistoryMetric> measures) {
+        return merged(sample -> measures.stream().mapToLong(sample::get).sum(), Long::sum);
+    }
+
+    /** For each minute or hour in which any node ran, the highest figure of all nodes. */
+    NavigableMap<Instant, Long> highest(HistoryMetric measure) {
+        return merged(sample -> sample.get(measure), Math::max);
+    }
+
+    private NavigableMap<Instant, Long> merged(ToLongFunction<HistorySample> figure, BinaryOperator<Long> both) {
+        NavigableMap<Instant, Long> merged = new TreeMap<>();
+        nodes.values()
+                .forEach(samples -> samples.forEach(each -> merged.merge(each.time(), figure.applyAsLong(each), both)));
+        return merged;
+    }
+
+    /** The median of a time, over the minutes or hours in which there was something to measure; 0 without any. */
+    long usual(HistoryMetric time) {
+        List<Long> sorted = highest(time).values().stream()
+                .filter(micros -> micros > 0)
+                .sorted()
+                .toList();
+        return sorted.isEmpty() ? 0 : sorted.get((sorted.size() - 1) / 2);
+    }
+
+    Optional<Map.Entry<Instant, Long>> peak(HistoryMetric measure) {
+        return highest(measure).entrySet().stream()
+                .filter(each -> each.getValue() > 0)
+                .max(Map.Entry.comparingByValue());
+    }
+
+    /** Each node counts the same change, unless it was down. */
+    long leaderChanges() {
+        return highest(HistoryMetric.LEADER_CHANGES).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    ClusterMetricsHistory ofNode(String id) {
+        return new ClusterMetricsHistory(step, new TreeMap<>(Map.of(id, nodes.getOrDefault(id, List.of()))));
+    }
+
+    /** By how much a state has changed in a week, on average; empty for less than a day. */
+    Optional<Long> perWeek(HistoryMetric state) {
+        NavigableMap<Instant, Long> figures = highest(state);
+        long hours = figures.isEmpty()
+                ? 0
+                : Duration.between(figures.firstKey(), figures.lastKey()).toHours();
+        if (hours < Duration.ofDays(1).toHours()) {
+            return Optional.empty();
+        }
+        long change = figures.lastEntry().getValue() - figures.firstEntry().getValue();
+        return Optional.of(
+                Math.round((double) change / hours * Duration.ofDays(7).toHours()));
+    }
+}

@@ -1,0 +1,259 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Role;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.access.Grant;
+import io.raftkv.api.access.SecretHash;
+import io.raftkv.api.access.StoredToken;
+import io.raftkv.api.access.TokensResponse;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.CertificateExpiry;
+import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.client.PrometheusClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.host.HostOutputRedactor;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.service.audit.AuditRow;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.audit.NodeAuditLogReader;
+import io.raftkv.ctl.service.audit.UserAuditLog;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.history.AlertHistory;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.HistoryClient;
+import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.NodeHistoryQuery;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** Collects the {@link ReportData}. A source that does not answer is a gap in them, never an error. */
+final class ReportCollector {
+    /** Up to this length a period is shown by the minute. */
+    private static final Duration SHORT = Duration.ofDays(3);
+    /** Two quarters, which is also enough for a forecast. */
+    private static final Duration LOOKS_BACK = Cadence.QUARTERLY.length().multipliedBy(2);
+
+    private static final int AUDIT_LINES_MAX = 20_000;
+
+    private final Invocation invocation;
+    private final ClusterStatus status;
+    private final TimeRange period;
+    private final Instant earlier;
+    private final Instant earliest;
+
+    ReportCollector(Invocation invocation, ClusterStatus status, TimeRange period) {
+        this.invocation = invocation;
+        this.status = status;
+        this.period = period;
+        this.earlier = period.since().minus(period.length());
+        this.earliest = HistoryResolution.HOUR.startOf(
+                Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
+    }
+
+    /** @param hosts whether to read the history of a node that is down from its machine */
+    ReportData facts(
+            boolean hosts,
+            Optional<PrometheusEndpoint> prometheus,
+            PartialResult<ClusterBackupSummary> shelves,
+            Map<ChecklistItem, SignOff> signOffs) {
+        HistoryClient recall = invocation.history(status, hosts);
+        PartialResult<NodeHistory> hours = pasts(recall, status.nodes(), HistoryResolution.HOUR, earliest);
+        return new ReportData(
+                period,
+                ZoneId.systemDefault(),
+                status,
+                hours,
+                detail(recall, hours.found()),
+                prometheus
+                        .map(this::alerts)
+                        .orElse(PartialResult.absent("no Prometheus server is configured (use --prometheus)")),
+                requests(),
+                commands(),
+                ofAgents(ReportCollector::snapshots),
+                ofAgents(ReportCollector::guard),
+                tokens(),
+                shelves,
+                signOffs);
+    }
+
+    static String words(Exception problem) {
+        return MaintenanceReportFormat.discreet(ErrorMessages.of(problem));
+    }
+
+    private PartialResult<NodeHistory> pasts(
+            HistoryClient recall, List<NodeStatus> nodes, HistoryResolution step, Instant since) {
+        SortedMap<String, PartialResult<NodeHistory>> told = new TreeMap<>();
+        // A node whose clock is ahead has its newest samples in our future.
+        NodeHistoryQuery question =
+                new NodeHistoryQuery(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
+        for (NodeHistory past : recall.of(nodes, question)) {
+            told.put(
+                    past.id(),
+                    past.missing()
+                            .<PartialResult<NodeHistory>>map(why -> why.equals(NodeHistory.TOO_OLD)
+                                    ? PartialResult.absent(why)
+                                    : PartialResult.failure(MaintenanceReportFormat.discreet(why)))
+                            .orElse(PartialResult.of(List.of(past))));
+        }
+        return PartialResult.ofNodes(told);
+    }
+
+    /** By the minute also for a long period, if the cluster is young. */
+    private ClusterMetricsHistory detail(HistoryClient recall, List<NodeHistory> hours) {
+        Instant recently = period.until().minus(SHORT);
+        boolean young = hours.stream().flatMap(past -> past.oldest().stream()).allMatch(recently::isBefore);
+        if (young || period.length().compareTo(SHORT) <= 0) {
+            List<NodeStatus> nodes =
+                    hours.stream().map(past -> status.require(past.id())).toList();
+            PartialResult<NodeHistory> minutes = pasts(recall, nodes, HistoryResolution.MINUTE, earlier);
+            if (minutes.gaps().isEmpty()) {
+                return ClusterMetricsHistory.of(HistoryResolution.MINUTE, minutes.found());
+            }
+        }
+        return ClusterMetricsHistory.of(HistoryResolution.HOUR, hours);
+    }
+
+    private PartialResult<FiredAlert> alerts(PrometheusEndpoint server) {
+        Instant since = Collections.min(List.of(earlier, period.until().minus(Cadence.DAILY.length())));
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
+            return PartialResult.of(
+                    AlertHistory.of(client, invocation.context().name(), status, new TimeRange(since, period.until())));
+        } catch (IOException | CtlException e) {
+            return PartialResult.failure(words(e));
+        }
+    }
+
+    private PartialResult<AuditLogRequest> requests() {
+        PartialResult<AuditEntry> lines = ofAgents((id, agent) -> {
+            List<AuditEntry> entries = NodeAuditLogReader.read(agent, earliest, AUDIT_LINES_MAX);
+            String oldest = entries.size() < AUDIT_LINES_MAX
+                    ? null
+                    : entries.get(entries.size() - 1).time();
+            return oldest != null && period.contains(Instant.parse(oldest))
+                    ? new PartialResult<>(
+                            entries,
+                            List.of("the audit log is too long; entries before " + oldest + " were not read"),
+                            false,
+                            true)
+                    : PartialResult.of(entries);
+        });
+        return lines.with(AuditRow.ofAgents(lines.found()).stream()
+                .map(ReportCollector::request)
+                .toList());
+    }
+
+    private static AuditLogRequest request(AuditRow row) {
+        boolean denied = row.result().equals(ErrorCode.UNAUTHENTICATED.name())
+                || row.result().equals(ErrorCode.FORBIDDEN.name());
+        return new AuditLogRequest(
+                Instant.parse(row.time()),
+                HostOutputRedactor.of(String.valueOf(row.who())),
+                String.valueOf(row.from()).replaceFirst(" via .*", ""),
+                row.what(),
+                row.succeeded(),
+                denied ? 1 + Objects.requireNonNullElse(row.suppressed(), 0) : 0);
+    }
+
+    /** This trail has names of keys, so nothing is taken from it but the names of a few commands. */
+    private PartialResult<CompletedCommand> commands() {
+        try {
+            List<CompletedCommand> runs = new ArrayList<>();
+            for (CommandAuditEntry entry :
+                    UserAuditLog.of(invocation.environment()).since(Instant.EPOCH)) {
+                String name = entry.argv().stream().limit(2).collect(Collectors.joining(" "));
+                if (CompletedCommand.KNOWN.contains(name) && Objects.equals(entry.exitCode(), 0)) {
+                    boolean ours = entry.cluster() == null || status.clusterId() == null
+                            ? status.name().equals(entry.context())
+                            : entry.cluster().startsWith(status.clusterId());
+                    runs.add(new CompletedCommand(Instant.parse(entry.time()), name, ours));
+                }
+            }
+            return PartialResult.of(runs);
+        } catch (IOException e) {
+            return PartialResult.failure("local audit log: " + words(e));
+        }
+    }
+
+    private static PartialResult<NodeSnapshotSummary> snapshots(String id, AgentClient agent) {
+        StatsResponse stats = agent.stats();
+        Optional<Instant> newest = Optional.of(stats.snapshot().lastTimestampMillis())
+                .filter(millis -> millis > 0)
+                .map(Instant::ofEpochMilli);
+        return PartialResult.of(
+                List.of(new NodeSnapshotSummary(id, newest, stats.raft().logEntries())));
+    }
+
+    private static PartialResult<NodeSecuritySummary> guard(String id, AgentClient agent) {
+        SecurityMode protection = SecurityMode.of(agent.config());
+        List<CertificateExpiry> certificates = CertificateExpiry.of(MetricsSample.parse(agent.metrics()));
+        return PartialResult.of(List.of(new NodeSecuritySummary(id, protection, certificates)));
+    }
+
+    /** Each node knows all tokens, but only their use on itself. */
+    private PartialResult<TokenUsageSummary> tokens() {
+        PartialResult<TokensResponse> answers = ofAgents((id, agent) -> PartialResult.of(List.of(agent.tokens(true))));
+        Set<String> used = answers.found().stream()
+                .flatMap(answer -> answer.tokens().stream())
+                .filter(token -> token.lastUsedMs() != null)
+                .map(StoredToken::name)
+                .collect(Collectors.toSet());
+        return answers.with(answers.found().stream().max(Comparator.comparingLong(TokensResponse::revision)).stream()
+                .flatMap(newest -> newest.tokens().stream())
+                .map(token -> new TokenUsageSummary(
+                        token.name(),
+                        Instant.ofEpochMilli(token.secrets().stream()
+                                .mapToLong(SecretHash::sinceMs)
+                                .max()
+                                .orElse(token.createdMs())),
+                        Optional.ofNullable(token.expiresMs()).map(Instant::ofEpochMilli),
+                        used.contains(token.name()),
+                        token.grants().contains(Grant.of(Role.ADMIN)),
+                        token.grants().equals(List.of(Grant.of(Role.BACKUP)))))
+                .toList());
+    }
+
+    private <T> PartialResult<T> ofAgents(BiFunction<String, AgentClient, PartialResult<T>> question) {
+        SortedMap<String, PartialResult<T>> told = new TreeMap<>();
+        Parallel.each(status.nodes(), node -> Map.entry(node.id(), ask(node, question)))
+                .forEach(answer -> told.put(answer.getKey(), answer.getValue()));
+        return PartialResult.ofNodes(told);
+    }
+
+    private <T> PartialResult<T> ask(NodeStatus node, BiFunction<String, AgentClient, PartialResult<T>> question) {
+        if (!node.isUp() || node.http() == null) {
+            return PartialResult.failure("the node is down");
+        }
+        try {
+            return question.apply(node.id(), invocation.agentOf(status, node));
+        } catch (CtlException e) {
+            return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
+                    ? PartialResult.absent("the agent is too old to report this information")
+                    : PartialResult.failure(words(e).replace(node.id() + ": ", ""));
+        }
+    }
+}

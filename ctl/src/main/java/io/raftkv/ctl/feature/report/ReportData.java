@@ -1,0 +1,143 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.history.CapacityForecast;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.NodeHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * All that a report is made from. It holds no secret, no value and no name of a key, so no form of the report can.
+ *
+ * @param period that the figures are about; it ends now
+ * @param pasts by the hour, and far enough back for every comparison
+ * @param detail the period and as much time before it, by the minute if it is short
+ * @param requests from the nodes' audit trails
+ * @param commands that this user ran on this machine
+ */
+record ReportData(
+        TimeRange period,
+        ZoneId zone,
+        ClusterStatus status,
+        PartialResult<NodeHistory> pasts,
+        ClusterMetricsHistory detail,
+        PartialResult<FiredAlert> alerts,
+        PartialResult<AuditLogRequest> requests,
+        PartialResult<CompletedCommand> commands,
+        PartialResult<NodeSnapshotSummary> snapshots,
+        PartialResult<NodeSecuritySummary> guards,
+        PartialResult<TokenUsageSummary> tokens,
+        PartialResult<ClusterBackupSummary> shelves,
+        Map<ChecklistItem, SignOff> signOffs) {
+
+    Instant now() {
+        return period.until();
+    }
+
+    /** The start of the equally long time before the period. */
+    Instant earlier() {
+        return period.since().minus(period.length());
+    }
+
+    ClusterMetricsHistory hours() {
+        return ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found());
+    }
+
+    ClusterMetricsHistory current() {
+        return detail.from(detail.step().startOf(period.since()));
+    }
+
+    /** The equally long time before the period, if the nodes remember all of it. */
+    Optional<ClusterMetricsHistory> before() {
+        return oldest().filter(oldest -> !oldest.isAfter(earlier()))
+                .map(oldest -> detail.from(detail.step().startOf(earlier()))
+                        .before(detail.step().startOf(period.since())))
+                .filter(before -> !before.isEmpty());
+    }
+
+    private Optional<Instant> oldest() {
+        return pasts.found().stream().flatMap(past -> past.oldest().stream()).min(Comparator.naturalOrder());
+    }
+
+    /** The cluster is at least as old as this. */
+    Instant begun() {
+        return Stream.concat(
+                        oldest().stream(),
+                        status.nodes().stream()
+                                .map(NodeStatus::uptimeSeconds)
+                                .filter(Objects::nonNull)
+                                .map(now()::minusSeconds))
+                .min(Comparator.naturalOrder())
+                .orElse(now());
+    }
+
+    /** What happened before this does not make the item due: it is too long ago, or somebody has signed it off. */
+    Instant openSince(ChecklistItem chore) {
+        Instant round = now().minus(chore.cadence().length());
+        SignOff last = signOffs.get(chore);
+        return last != null && last.time().isAfter(round) ? last.time() : round;
+    }
+
+    /** Of all nodes, the oldest first. */
+    List<ReportEvent> happenings(Instant since) {
+        return pasts.found().stream()
+                .flatMap(past -> ReportEvent.of(past).stream())
+                .filter(each -> !each.time().isBefore(since))
+                .sorted(Comparator.comparing(ReportEvent::time))
+                .toList();
+    }
+
+    /** Of each node that remembers anything. */
+    SortedMap<String, CapacityForecast> diskForecasts() {
+        SortedMap<String, CapacityForecast> forecasts = new TreeMap<>();
+        pasts.found()
+                .forEach(past ->
+                        forecasts.put(past.id(), CapacityForecast.ofDisk(past.samples(), reserveBytes(past.id()))));
+        return forecasts;
+    }
+
+    long reserveBytes(String node) {
+        return status.node(node)
+                .map(NodeStatus::diskReserveBytes)
+                .or(() -> status.nodes().stream()
+                        .map(NodeStatus::diskReserveBytes)
+                        .filter(Objects::nonNull)
+                        .findFirst())
+                .orElse(0L);
+    }
+
+    /** Whether a source that should have answered did not. */
+    boolean isIncomplete() {
+        return Stream.of(pasts, alerts, requests, commands, snapshots, guards, tokens, shelves)
+                .anyMatch(PartialResult::failed);
+    }
+
+    String day(Instant time) {
+        return MaintenanceReportFormat.day(time, zone);
+    }
+
+    String minute(Instant time) {
+        return MaintenanceReportFormat.minute(time, zone);
+    }
+
+    String ago(Instant time) {
+        return HumanDuration.of(Duration.ofSeconds(
+                                Math.max(1, Duration.between(time, now()).toSeconds())))
+                        .replace(".0s", "s")
+                + " ago";
+    }
+}

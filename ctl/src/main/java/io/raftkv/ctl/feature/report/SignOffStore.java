@@ -1,0 +1,51 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.context.StateDirectory;
+import io.raftkv.disk.AtomicFile;
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Who last said that an item is done: one small file for each, in this user's state directory. */
+final class SignOffStore {
+    private final Disk disk = new LocalDisk();
+    private final Path directory;
+
+    /** By the cluster's id, which outlives a restore and is the same under every name of a context. */
+    SignOffStore(Map<String, String> environment, String clusterId) {
+        directory = StateDirectory.of(environment).resolve("sign-offs").resolve(clusterId.replaceAll("[^\\w-]", "_"));
+    }
+
+    void record(ChecklistItem chore, SignOff signOff) throws IOException {
+        Files.createDirectories(directory);
+        file(chore).write(Json.mapper().writeValueAsBytes(signOff));
+    }
+
+    /** @param warn is told of a file that cannot be read; its item counts as never signed off */
+    Map<ChecklistItem, SignOff> read(Consumer<String> warn) {
+        Map<ChecklistItem, SignOff> all = new EnumMap<>(ChecklistItem.class);
+        for (ChecklistItem chore : ChecklistItem.values()) {
+            try {
+                Optional<byte[]> bytes = file(chore).look();
+                if (bytes.isPresent()) {
+                    all.put(chore, Json.mapper().readValue(bytes.get(), SignOff.class));
+                }
+            } catch (IOException e) {
+                warn.accept(
+                        file(chore).path() + " cannot be read; to recreate it: " + MaintenanceChecks.signOff(chore));
+            }
+        }
+        return all;
+    }
+
+    private AtomicFile file(ChecklistItem chore) {
+        return new AtomicFile(disk, directory.resolve(chore + ".json"));
+    }
+}

@@ -1,0 +1,294 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.KeyQuery;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.StoredEntry;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.service.keys.KeyPager;
+import io.raftkv.ctl.service.keys.KeyRecord;
+import io.raftkv.ctl.service.keys.LosslessUtf8;
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * What has to be written so that keys are again as they were. Both sides list their keys in the same order, so that
+ * nothing is held in memory but what is shown; the changes lie in a file. Each names the revision that the key had when
+ * both were compared: if it has another one by the time it is written, it is left alone.
+ *
+ * <p>A key that belongs to a session, then or now, is no change at all: brought back, it would speak for an owner who may
+ * be gone; overwritten or deleted, it would let a lock have two holders.
+ */
+final class KeyRestoreDiff {
+    /** How many of each kind are named. */
+    static final int SHOWN_MAX = 1_000;
+
+    private static final int BATCH_MAX = 200;
+    /** Well below the agent's {@code limits.max_request_size} of 1 MiB. */
+    private static final int BATCH_BYTES_MAX = 400 << 10;
+
+    private final Path file;
+    private final Map<KeyDiffKind, KeyListPreview> found = new EnumMap<>(KeyDiffKind.class);
+    private final List<AbsentKey> absent = new ArrayList<>();
+    private KeyListPreview ofSessions = KeyListPreview.NONE;
+    private final Map<KeyDiffKind, byte[]> firstTimed = new EnumMap<>(KeyDiffKind.class);
+
+    private KeyRestoreDiff(Path file) {
+        this.file = file;
+    }
+
+    /** @param file empty; afterwards it has the changes, one on each line */
+    static KeyRestoreDiff compare(
+            AgentClient then, AgentClient now, List<String> prefixes, List<String> keys, Path file) throws IOException {
+        KeyRestoreDiff changes = new KeyRestoreDiff(file);
+        try (BufferedWriter writer = Files.newBufferedWriter(file)) {
+            for (String prefix : prefixes) {
+                if (!changes.compare(listed(then, prefix), listed(now, prefix), writer)) {
+                    changes.absent.add(AbsentKey.of(
+                            prefix, each -> listed(then, each).get().isPresent()));
+                }
+            }
+            for (String key : keys) {
+                if (!changes.compare(single(then, key), single(now, key), writer)) {
+                    changes.absent.add(
+                            AbsentKey.of(key, each -> single(then, each).get().isPresent()));
+                }
+            }
+        }
+        return changes;
+    }
+
+    private static Supplier<Optional<KeyRecord>> listed(AgentClient client, String prefix) {
+        KeyPager pages =
+                new KeyPager(client, KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPage(true)), 0);
+        return () -> pages.next().map(KeyRecord::parse);
+    }
+
+    private static Supplier<Optional<KeyRecord>> single(AgentClient client, String key) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        Iterator<KeyRecord> found = read(client, bytes).iterator();
+        return () -> found.hasNext() ? Optional.of(found.next()) : Optional.empty();
+    }
+
+    private static List<KeyRecord> read(AgentClient client, byte[] key) {
+        try {
+            StoredEntry entry = client.read(key, false);
+            return List.of(new KeyRecord(key, entry.value(), entry.revision(), entry.life()));
+        } catch (AgentException e) {
+            if (e.errorCode() == ErrorCode.KEY_NOT_FOUND) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * @param then gives the keys in their order, and then nothing; so does {@code now}
+     * @return whether there is any
+     */
+    private boolean compare(
+            Supplier<Optional<KeyRecord>> then, Supplier<Optional<KeyRecord>> now, BufferedWriter writer)
+            throws IOException {
+        Optional<KeyRecord> before = then.get();
+        Optional<KeyRecord> after = now.get();
+        boolean any = before.isPresent() || after.isPresent();
+        while (before.isPresent() || after.isPresent()) {
+            int order = before.isEmpty()
+                    ? 1
+                    : after.isEmpty()
+                            ? -1
+                            : Arrays.compareUnsigned(
+                                    before.get().key(), after.get().key());
+            if (order <= 0 && before.get().isOfSession()) {
+                ofSessions = ofSessions.with(text(before.get().key()));
+            } else if (order >= 0 && after.get().isOfSession()) {
+                ofSessions = ofSessions.with(text(after.get().key()));
+            } else if (order < 0) {
+                add(KeyDiffKind.DELETED, before.get(), 0, writer);
+            } else if (order > 0) {
+                add(KeyDiffKind.CREATED, after.get(), after.get().revision(), writer);
+            } else if (differ(before.get(), after.get())) {
+                add(KeyDiffKind.CHANGED, before.get(), after.get().revision(), writer);
+            }
+            before = order <= 0 ? then.get() : before;
+            after = order >= 0 ? now.get() : after;
+        }
+        return any;
+    }
+
+    /** Time passing is no change; that a key has got a ttl, or has lost it, is one. */
+    private static boolean differ(KeyRecord then, KeyRecord now) {
+        return !Arrays.equals(then.value(), now.value())
+                || then.life().ttl().isPresent() != now.life().ttl().isPresent();
+    }
+
+    /** @param revision that the key has now; 0 where there is none */
+    private void add(KeyDiffKind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
+        KeyTtl life = kind == KeyDiffKind.CREATED ? KeyTtl.PERMANENT : record.life();
+        if (life.ttl().isPresent()) {
+            firstTimed.putIfAbsent(kind, record.key());
+        }
+        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, life).toJson();
+        writer.write(line.put("kind", kind.name()).toString());
+        writer.write('\n');
+        found.merge(
+                kind,
+                KeyListPreview.NONE.with(text(record.key())),
+                (known, one) -> known.with(one.shown().get(0)));
+    }
+
+    static String text(byte[] key) {
+        return LosslessUtf8.decode(key)
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
+    }
+
+    KeyListPreview found(KeyDiffKind kind) {
+        return found.getOrDefault(kind, KeyListPreview.NONE);
+    }
+
+    /** Keys that belong to a session, then or now. */
+    KeyListPreview ofSessions() {
+        return ofSessions;
+    }
+
+    /** One of the keys of these kinds that would come back with a ttl. */
+    Optional<byte[]> anyTimed(Predicate<KeyDiffKind> wanted) {
+        return firstTimed.keySet().stream().filter(wanted).findFirst().map(firstTimed::get);
+    }
+
+    /** What was asked for, and was there neither then nor is now. */
+    List<AbsentKey> absent() {
+        return List.copyOf(absent);
+    }
+
+    /**
+     * Writes those of these kinds. To go on after an interruption, both sides have to be compared again.
+     *
+     * @param beforeEach request; throws when no more shall be sent
+     */
+    KeyRestoreResult write(AgentClient cluster, Predicate<KeyDiffKind> wanted, Runnable beforeEach) throws IOException {
+        ChangeWriter writing = new ChangeWriter(cluster, beforeEach);
+        List<Change> batch = new ArrayList<>();
+        long bytes = 0;
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                JsonNode json = Json.mapper().readTree(line);
+                Change change = new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
+                if (!wanted.test(change.kind())) {
+                    continue;
+                }
+                if (batch.size() == BATCH_MAX || bytes + line.length() > BATCH_BYTES_MAX) {
+                    writing.write(batch);
+                    batch.clear();
+                    bytes = 0;
+                }
+                batch.add(change);
+                bytes += line.length();
+            }
+        }
+        writing.write(batch);
+        return new KeyRestoreResult(writing.count, writing.leftAlone);
+    }
+
+    /** @param record the key with its value and its time left of then, and its revision of now */
+    private record Change(KeyDiffKind kind, KeyRecord record) {
+        WriteCondition condition() {
+            return record.revision() == 0 ? WriteCondition.IF_ABSENT : WriteCondition.ifRevision(record.revision());
+        }
+
+        void add(ArrayNode operations, ArrayNode conditions) {
+            ObjectNode condition = record.toJson().retain("key", "key_encoding", "value", "encoding", "revision");
+            ObjectNode operation = condition.deepCopy();
+            operation.remove("revision");
+            if (kind == KeyDiffKind.CREATED) {
+                operation.remove(List.of("value", "encoding"));
+            }
+            record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyTtl.text(ttl)));
+            operations.add(operation.put("op", kind == KeyDiffKind.CREATED ? "delete" : "put"));
+            condition.remove(List.of("value", "encoding"));
+            conditions.add(condition);
+        }
+    }
+
+    private static final class ChangeWriter {
+        private final AgentClient cluster;
+        private final Runnable beforeEach;
+        private long count;
+        private KeyListPreview leftAlone = KeyListPreview.NONE;
+
+        ChangeWriter(AgentClient cluster, Runnable beforeEach) {
+            this.cluster = cluster;
+            this.beforeEach = beforeEach;
+        }
+
+        /** Together if none of them was changed meanwhile, otherwise one by one. */
+        void write(List<Change> changes) throws IOException {
+            if (changes.size() > 1) {
+                ObjectNode body = Json.mapper().createObjectNode();
+                ArrayNode operations = body.putArray("operations");
+                ArrayNode conditions = body.putArray("conditions");
+                changes.forEach(change -> change.add(operations, conditions));
+                if (succeeds(() -> cluster.batch(Json.mapper().writeValueAsBytes(body)))) {
+                    count += changes.size();
+                    return;
+                }
+            }
+            for (Change change : changes) {
+                KeyRecord record = change.record();
+                boolean written = succeeds(() -> {
+                    if (change.kind() == KeyDiffKind.CREATED) {
+                        cluster.delete(record.key(), change.condition());
+                    } else {
+                        cluster.put(
+                                record.key(),
+                                record.value(),
+                                change.condition(),
+                                record.life().ttl());
+                    }
+                });
+                if (written) {
+                    count++;
+                } else {
+                    leftAlone = leftAlone.with(text(record.key()));
+                }
+            }
+        }
+
+        private interface Request {
+            void send() throws IOException;
+        }
+
+        private boolean succeeds(Request request) throws IOException {
+            beforeEach.run();
+            try {
+                request.send();
+                return true;
+            } catch (AgentException e) {
+                if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
+                    return false;
+                }
+                throw e;
+            }
+        }
+    }
+}

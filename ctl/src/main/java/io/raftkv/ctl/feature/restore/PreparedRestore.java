@@ -1,0 +1,354 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.RestorePointSearch;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostException;
+import io.raftkv.ctl.base.host.HostProblem;
+import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.OperationProgress;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.config.NodeStartupConfig;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.util.ErrorMessages;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * A restore that has been checked and can be carried out: of one data directory, or of a whole cluster.
+ *
+ * @param otherCluster that is there, when the backup is of another one and clients would lose all they have in it
+ */
+record PreparedRestore(
+        RestoreSelection selection,
+        OperationRunner operations,
+        RestoreOperation kind,
+        Procedure procedure,
+        String id,
+        Optional<String> otherCluster,
+        Closeable lock)
+        implements Closeable {
+    /**
+     * Finds out what the archives hold and where they would go. Changes nothing, but locks the repository against
+     * deletions until {@link #close}.
+     *
+     * @param verify read every byte now, also where a manifest says enough for a plan, and the restore itself verifies.
+     *     For a remote repository, what the catalogue says is enough
+     */
+    static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
+        invocation.speakToAnyCluster();
+        NodeGroup nodes =
+                options.dataDirectory() == null ? new RestoreNodeSelector(invocation).select(options.nodes()) : null;
+        if (nodes == null) {
+            checkNotAnswering(invocation, options.dataDirectory());
+        }
+        ClusterStatus now = invocation.survey().take();
+        RestoreSelection selection =
+                RestoreSelection.of(invocation, options.point(), Optional.ofNullable(now.clusterId()));
+        Closeable lock = lock(invocation, selection);
+        try {
+            RestorePreview subject = subject(invocation, selection, verify);
+            return prepare(invocation, options, nodes, now, selection, subject, lock);
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private static PreparedRestore prepare(
+            Invocation invocation,
+            RestoreOptions options,
+            NodeGroup nodes,
+            ClusterStatus now,
+            RestoreSelection selection,
+            RestorePreview subject,
+            Closeable lock)
+            throws IOException {
+        List<String> archives = subject.archives().stream().map(Path::toString).toList();
+        RestoreParameters parameters = new RestoreParameters(
+                archives.get(archives.size() - 1),
+                archives.subList(0, archives.size() - 1),
+                selection.keyFile().map(Path::toString).orElse(null),
+                subject.point(),
+                options.newClusterId().map(UUID::toString).orElse(null),
+                nodes == null ? null : invocation.context().name(),
+                nodes == null ? List.of(place(null, NodeFiles.HERE, options.dataDirectory(), false)) : places(nodes),
+                subject.contentBytes(),
+                selection
+                        .repository()
+                        .filter(repository -> repository.directory().isEmpty())
+                        .map(Repository::location)
+                        .orElse(null));
+        OperationRunner operations = new OperationRunner(invocation);
+        String id = operations.store().freeId();
+        RestoreOperation kind = new RestoreOperation(invocation);
+        kind.whyUnproven(parameters)
+                .ifPresent(reason -> invocation.warn(
+                        "the archive is verified, but the restored keys are neither counted nor hashed: " + reason));
+        ReplacedCluster replaced = nodes == null
+                ? ReplacedCluster.ofDirectory(parameters, now, subject)
+                : ReplacedCluster.of(invocation, nodes, now, subject);
+        List<String> notes = new ArrayList<>(selection.notes());
+        notes.addAll(replaced.notes());
+        String source = subject.point().clusterId();
+        // Where nobody answers, these may be new machines beside a living cluster.
+        if (parameters.newCluster().isEmpty() && !source.equals(now.clusterId())) {
+            notes.add("if the backup's source cluster, " + source
+                    + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
+                    + " otherwise the restored nodes will refuse to start");
+        }
+        return new PreparedRestore(
+                selection,
+                operations,
+                kind,
+                kind.procedure(parameters, id, subject.verified(), notes),
+                id,
+                replaced.other(),
+                lock);
+    }
+
+    private static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
+            throws IOException {
+        Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
+        Optional<RestorePreview> catalogued = RestorePreview.catalogued(selection, key);
+        if (catalogued.isPresent()) {
+            return catalogued.get();
+        }
+        selection.fetch();
+        Optional<RestorePreview> told = verify ? Optional.empty() : RestorePreview.told(selection, key);
+        if (told.isPresent()) {
+            return told.get();
+        }
+        try (OperationProgress progress = new OperationProgress(invocation.output())) {
+            return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
+                    .find(selection.archives(), selection.target(), progress.started(0, "verify")::bytes));
+        }
+    }
+
+    /**
+     * If this machine cannot write to the repository, it cannot prune it either; after a disaster it may be read-only.
+     * Archives of a remote repository are copied here before anything is stopped.
+     */
+    private static Closeable lock(Invocation invocation, RestoreSelection selection) throws IOException {
+        Optional<Repository> repository = selection
+                .repository()
+                .filter(each -> each.directory().map(Files::isWritable).orElse(false));
+        if (repository.isEmpty()) {
+            return () -> {};
+        }
+        try {
+            return repository.get().lockShared("restore", invocation.output()::remark)::close;
+        } catch (IOException e) {
+            invocation.warn("cannot lock " + repository.get().location() + " (" + ErrorMessages.of(e)
+                    + "): do not prune the repository until this restore has finished");
+            return () -> {};
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+
+    private static List<RestoreDestination> places(NodeGroup nodes) throws IOException {
+        List<RestoreDestination> places = new ArrayList<>();
+        for (ManagedNode node : nodes.all()) {
+            boolean runs = !node.service().status().isDown();
+            places.add(place(node.id(), node.files(), node.dataDirectory(), runs));
+        }
+        return places;
+    }
+
+    private static RestoreDestination place(String node, NodeFiles files, Path data, boolean runs) throws IOException {
+        Optional<Path> aside = files.asideFor(data);
+        return new RestoreDestination(
+                node, data.toString(), aside.map(Path::toString).orElse(null), runs);
+    }
+
+    /**
+     * The lock in the directory is the reliable check; this one comes before a long verification and names the node.
+     */
+    private static void checkNotAnswering(Invocation invocation, Path directory) {
+        for (NodeEntry node : invocation.context().nodes()) {
+            boolean same = node.isLocal()
+                    && node.dataDir()
+                            .map(Path::toAbsolutePath)
+                            .filter(directory::equals)
+                            .isPresent();
+            if (same && answers(invocation, node)) {
+                throw new CtlException(
+                        ExitCode.LOCKED, node.id() + " is running and uses " + directory, "stop that agent first");
+            }
+        }
+    }
+
+    private static boolean answers(Invocation invocation, NodeEntry node) {
+        try {
+            return node.id().equals(invocation.client().at(node.http()).health().nodeId());
+        } catch (CtlException e) {
+            return false;
+        }
+    }
+
+    Plan plan() {
+        return Plan.of(procedure);
+    }
+
+    CommandReport run() throws IOException {
+        selection.fetch();
+        Operation done = operations.carryOut(kind, procedure, id);
+        return kind.report(done);
+    }
+
+    /**
+     * Finds the nodes of a restore, and everything that would keep one of them from coming back afterwards: their
+     * hosts, what their configurations tell them, and members that would go on beside them. Changes nothing.
+     */
+    static final class RestoreNodeSelector {
+        private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+        private final Invocation invocation;
+        private final Context context;
+
+        RestoreNodeSelector(Invocation invocation) {
+            this.invocation = invocation;
+            this.context = invocation.context();
+        }
+
+        /**
+         * @return the founder first
+         * @throws CtlException with the remedy, when the restore would not end well
+         */
+        NodeGroup select(RestoreNodeOptions selection) {
+            if (context.nodes().isEmpty()) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "the inventory of '" + context.name() + "' has no nodes, so they cannot be stopped and started",
+                        "raftkvctl context add " + context.name()
+                                + " --replace --node id=ID,http=URL,ssh=HOST; or, for a stopped node on this machine: --data-dir DIR");
+            }
+            selection.without().forEach(id -> NodeArgument.entry(context, id));
+            List<NodeEntry> chosen = selection.node() != null
+                    ? List.of(NodeArgument.entry(context, selection.node()))
+                    : context.nodes().stream()
+                            .filter(node -> !selection.without().contains(node.id()))
+                            .toList();
+            if (chosen.isEmpty()) {
+                throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
+            }
+            requireReached(chosen);
+            context.nodes().stream()
+                    .filter(node -> !chosen.contains(node))
+                    .forEach(other -> requireApart(other, chosen));
+            Set<String> leftOut = context.nodes().stream()
+                    .filter(node -> !chosen.contains(node))
+                    .map(NodeStartupConfig::url)
+                    .collect(Collectors.toSet());
+            List<String> order = BootstrapNodeSelector.order(
+                    chosen.stream().map(this::candidate).toList(), leftOut);
+            return NodeGroup.of(invocation, order);
+        }
+
+        private void requireReached(List<NodeEntry> chosen) {
+            List<String> lost = new ArrayList<>();
+            HostException first = null;
+            for (NodeEntry node : chosen) {
+                try {
+                    invocation.hosts().service(node).status();
+                } catch (HostException e) {
+                    if (node.ssh().isEmpty()) {
+                        throw notHere(node, e);
+                    }
+                    if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
+                        throw e;
+                    }
+                    lost.add(node.id());
+                    first = first == null ? e : first;
+                }
+            }
+            if (first != null) {
+                throw new CtlException(
+                        ExitCode.UNREACHABLE,
+                        first.getMessage() + "; nothing was changed",
+                        lost.size() == chosen.size()
+                                ? first.remedy().orElse(null)
+                                : "make the host reachable first, or restore only the other nodes: --without "
+                                        + String.join(",", lost),
+                        first);
+            }
+        }
+
+        /** That the inventory has no host for it may be a mistake. */
+        private CtlException notHere(NodeEntry node, HostException because) {
+            return new CtlException(
+                    ExitCode.USAGE,
+                    node.id() + " cannot be stopped and started: " + because.getMessage(),
+                    "if it runs on another machine: raftkvctl context add " + context.name()
+                            + " --replace, with ssh=HOST for each node. For a stopped node on this machine: --data-dir DIR",
+                    because);
+        }
+
+        /** A live member that is left out would keep running with the old data beside the restored nodes. */
+        private void requireApart(NodeEntry other, List<NodeEntry> chosen) {
+            List<String> members;
+            try {
+                members = invocation.client().at(other.http()).withTimeout(ANSWER_MAX).nodes().nodes().stream()
+                        .map(member -> member.id())
+                        .toList();
+            } catch (CtlException silent) {
+                return;
+            }
+            chosen.stream()
+                    .filter(node -> members.contains(node.id()))
+                    .findFirst()
+                    .ifPresent(node -> {
+                        throw new CtlException(
+                                ExitCode.REFUSED,
+                                other.id() + " is running and has " + node.id()
+                                        + " as a member: if you restore only one of them, there will be two clusters",
+                                "to restore the whole cluster, include " + other.id() + ". If only the data of "
+                                        + node.id() + " is lost, the other nodes still have it: raftkvctl replace "
+                                        + node.id());
+                    });
+        }
+
+        private BootstrapCandidate candidate(NodeEntry node) {
+            NodeStartupConfig told =
+                    NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node);
+            told.next()
+                    .value("storage.data_dir")
+                    .map(Path::of)
+                    .filter(directory -> !directory.equals(node.dataDirectory()))
+                    .ifPresent(directory -> {
+                        throw new CtlException(
+                                ExitCode.REFUSED,
+                                node.id() + " keeps its data in " + directory + ", but the inventory says "
+                                        + node.dataDirectory(),
+                                "raftkvctl context add " + context.name() + " --replace, with data_dir=" + directory
+                                        + " for that node");
+                    });
+            return new BootstrapCandidate(told.joiner(), told.isTrue("raft.enabled"), told.isTrue("raft.bootstrap"));
+        }
+    }
+}

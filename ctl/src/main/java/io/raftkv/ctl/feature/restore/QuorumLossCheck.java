@@ -1,0 +1,142 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Whether a majority is lost, from what was seen of each node. Says no whenever there is a better way than to give data
+ * up.
+ *
+ * @param survivors members with data on a host that can be reached
+ * @param down survivors whose service does not run
+ * @param members of whom the survivors know
+ */
+record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMember> members) {
+    /** The epoch of a running survivor that keeps its figures to itself. */
+    private static final long UNTOLD = 0;
+
+    public QuorumLossCheck {
+        survivors = List.copyOf(survivors);
+        down = Set.copyOf(down);
+        members = List.copyOf(members);
+    }
+
+    /** @throws CtlException with the better way, when there is one */
+    public void require() {
+        if (survivors.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "no surviving member has data to recover from",
+                    "restore a backup: raftkvctl backup list, raftkvctl restore plan");
+        }
+        requireOneCluster();
+        requireNobodyAhead();
+        requireNoMajority();
+    }
+
+    private long highestEpoch() {
+        return survivors.stream().mapToLong(Survivor::epoch).max().orElse(UNTOLD);
+    }
+
+    private void requireOneCluster() {
+        Set<String> clusters = survivors.stream()
+                .map(Survivor::clusterId)
+                .filter(id -> id != null)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (clusters.size() > 1) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the survivors belong to different clusters: "
+                            + survivors.stream()
+                                    .map(each -> each.node() + " belongs to cluster " + each.clusterId())
+                                    .collect(Collectors.joining(", ")),
+                    "list only one cluster's nodes in the context: raftkvctl context add --replace");
+        }
+    }
+
+    /** Who heard of a higher epoch than any survivor is in knows that somebody else has newer data. */
+    private void requireNobodyAhead() {
+        long highest = highestEpoch();
+        for (Survivor each : survivors) {
+            if (each.supersededBy() > highest) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        each.node() + " is outdated: " + each.problem()
+                                + ". The nodes in that epoch have newer data than any survivor",
+                        "start a node from that epoch; if those nodes are also lost, restore a backup:"
+                                + " raftkvctl restore plan");
+            }
+        }
+    }
+
+    /** Who has its data counts, running or not; that of an earlier epoch counts for nothing in this one. */
+    private void requireNoMajority() {
+        long highest = highestEpoch();
+        Set<String> voters = members.stream()
+                .filter(KnownMember::voter)
+                .map(KnownMember::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<String> left = survivors.stream()
+                .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNTOLD))
+                .map(Survivor::node)
+                .filter(voters::contains)
+                .toList();
+        Quorum quorum = new Quorum(voters.size());
+        if (voters.isEmpty() || !quorum.isReachedBy(left.size())) {
+            return;
+        }
+        List<String> toStart = left.stream().filter(down::contains).toList();
+        throw new CtlException(
+                ExitCode.REFUSED,
+                "quorum is not permanently lost: " + String.join(", ", left)
+                        + (left.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
+                        + " of " + voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
+                toStart.isEmpty()
+                        ? "the nodes are running and will elect a leader once they can reach each other:"
+                                + " raftkvctl wait --for=leader"
+                        : "start the stopped nodes to regain quorum without data loss: "
+                                + toStart.stream()
+                                        .map(node -> "raftkvctl node start " + node)
+                                        .collect(Collectors.joining("; ")));
+    }
+
+    /** Members that are not among the survivors, in the order of the configuration. */
+    public List<String> missing() {
+        Set<String> there = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
+        return members.stream()
+                .map(KnownMember::name)
+                .filter(name -> !there.contains(name))
+                .toList();
+    }
+
+    /**
+     * Holds what an operator said against what was seen.
+     *
+     * @param given the ids that the operator gave up
+     * @throws CtlException when one of them is there, or never was
+     */
+    public void requireLost(Set<String> given) {
+        for (Survivor each : survivors) {
+            if (given.contains(each.node())) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "--lost: " + each.node() + " is not lost; its data still exists: " + each.reach(),
+                        "--lost " + String.join(",", missing()));
+            }
+        }
+        List<String> unknown = new ArrayList<>(new TreeSet<>(given));
+        unknown.removeAll(missing());
+        if (!unknown.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "--lost: there is no member " + String.join(", ", unknown),
+                    "--lost " + String.join(",", missing()));
+        }
+    }
+}

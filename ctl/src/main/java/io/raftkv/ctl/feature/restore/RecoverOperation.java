@@ -1,0 +1,166 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.UpdateInventoryStep;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code recover quorum}: a cluster that goes on from one member. */
+public final class RecoverOperation implements OperationKind {
+    private final Invocation invocation;
+
+    public RecoverOperation(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    private record Recovered(
+            String clusterId,
+            String from,
+            long index,
+            List<String> voters,
+            List<String> lost,
+            List<String> setAside,
+            List<RestoredLock> locks) {}
+
+    @Override
+    public String name() {
+        return "recover";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(operation.parameters(RecoveryParameters.class), operation.id());
+    }
+
+    Procedure procedure(RecoveryParameters parameters, String id) {
+        NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
+        NodeEntry first =
+                NodeArgument.entry(invocation.context(), parameters.chosen().node());
+        StoppedMember chosen = new StoppedMember(invocation, first);
+        List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen));
+        if (!parameters.lost().isEmpty()) {
+            String gone = "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
+            steps.add(new UpdateInventoryStep(gone, invocation, parameters.cluster(), List.of(), parameters.lost()));
+        }
+        return Procedure.ofContext(
+                name(),
+                "Recover " + parameters.cluster() + " from " + first.id()
+                        + (parameters.lost().isEmpty() ? "" : ", without " + String.join(", ", parameters.lost())),
+                parameters.cluster(),
+                parameters.clusterId(),
+                parameters,
+                steps,
+                consequences(parameters));
+    }
+
+    /** From the moment that the chosen member serves: before that, nobody can give a lease. */
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        return new LeasePolicy(step -> step > RecoverySteps.SERVE, true, false);
+    }
+
+    /** Until the chosen member is started nothing has changed for anybody else. */
+    @Override
+    public boolean isTakenBackAfter(Operation found, int step) {
+        return step < RecoverySteps.SERVE
+                && !found.steps().get(RecoverySteps.SERVE - 1).isBegun();
+    }
+
+    /** They were, to be read, before it began. */
+    @Override
+    public boolean hasStopped(Operation now) {
+        return true;
+    }
+
+    @Override
+    public void requireWayBack(Operation operation) {
+        if (operation.steps().get(RecoverySteps.SERVE - 1).mayHaveActed()) {
+            RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    parameters.chosen().node() + " was started in the new epoch: a rollback would lose what clients"
+                            + " have written since; nothing was changed",
+                    "raftkvctl op resume " + operation.id()
+                            + "; to stop here and keep the current state: raftkvctl op abort --as-it-stands "
+                            + operation.id());
+        }
+    }
+
+    private static List<String> consequences(RecoveryParameters parameters) {
+        SurvivorPosition point = parameters.point();
+        String chosen = parameters.chosen().node();
+        String lost = String.join(", ", parameters.lost());
+        List<String> consequences = new ArrayList<>();
+        consequences.add("KEPT: all data on " + chosen + ", up to " + point.reach()
+                + (point.keyCount() == null ? "" : ", keys: " + point.keyCount()));
+        if (!point.exact()) {
+            consequences.add("this is an estimate from the running agents; the exact values are read from disk"
+                    + " after the agents have stopped");
+        }
+        if (point.uncertain() != null) {
+            consequences.add("entries " + point.uncertain() + " to " + point.index()
+                    + " may never have been acknowledged to a client; they are kept and become committed");
+        }
+        consequences.add("LOST: "
+                + (lost.isEmpty()
+                        ? "all writes that " + chosen + " does not have"
+                        : "later writes that only " + lost + " had")
+                + "; their number cannot be determined");
+        consequences.addAll(parameters.remarks());
+        if (!lost.isEmpty()) {
+            consequences.add(lost + " will be fenced: a node that returns with its old data rejects client requests");
+        }
+        return consequences;
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        RecoveryParameters parameters = done.parameters(RecoveryParameters.class);
+        List<String> aside = parameters.joiners().stream()
+                .map(place -> place.node() + ":" + place.aside())
+                .toList();
+        RestoredLocks locks = RestoredLocks.find(invocation::client);
+        CommandReport report = CommandReport.of(
+                        "Recovered",
+                        new Recovered(
+                                parameters.clusterId(),
+                                parameters.chosen().node(),
+                                parameters.point().index(),
+                                parameters.nodes(),
+                                parameters.lost(),
+                                aside,
+                                locks.locks()))
+                .line(
+                        "recovered ",
+                        parameters.cluster(),
+                        " from ",
+                        parameters.chosen().node() + ", " + parameters.point().reach(),
+                        "  voters " + String.join(", ", parameters.nodes()))
+                .names(parameters.nodes());
+        aside.forEach(path -> report.line("  set aside  ", path));
+        locks.addTo(report);
+        if (parameters.lost().isEmpty()) {
+            return report.line("  next: raftkvctl backup create");
+        }
+        int voters = parameters.nodes().size();
+        int tolerated = new Quorum(voters).tolerates();
+        return report.line("  the old data of " + String.join(", ", parameters.lost())
+                        + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
+                        + " node, move its data directory aside and start it (see the quorum-loss runbook)")
+                .line("  next: raftkvctl backup create; then add nodes (see the join runbook): " + voters
+                        + (voters == 1 ? " voter tolerates " : " voters tolerate ") + tolerated
+                        + (tolerated == 1 ? " failure" : " failures"));
+    }
+}

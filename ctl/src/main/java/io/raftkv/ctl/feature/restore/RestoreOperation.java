@@ -1,0 +1,288 @@
+package io.raftkv.ctl.feature.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.Json;
+import io.raftkv.backup.BackupKey;
+import io.raftkv.backup.RestorePoint;
+import io.raftkv.ctl.base.client.RejoinAdvice;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentBinaryLocator;
+import io.raftkv.ctl.base.host.NodeFiles;
+import io.raftkv.ctl.base.host.OfflineAgentRunner;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.cli.RepositoryOption;
+import io.raftkv.ctl.service.repository.Repository;
+import io.raftkv.datadir.DataMove;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code restore}: of one data directory, or of a whole cluster. */
+public final class RestoreOperation implements OperationKind {
+    private final Invocation invocation;
+
+    public RestoreOperation(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    private record Restored(
+            long index, String stamp, List<String> restored, List<String> setAside, List<RestoredLock> locks) {}
+
+    @Override
+    public String name() {
+        return "restore";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) throws IOException {
+        invocation.speakToAnyCluster();
+        RestoreParameters parameters = operation.parameters(RestoreParameters.class);
+        return procedure(parameters, operation.id(), Optional.empty(), List.of());
+    }
+
+    private static Optional<Path> keyFile(RestoreParameters parameters) {
+        return Optional.ofNullable(parameters.keyFile()).map(Path::of);
+    }
+
+    static Optional<BackupKey> key(Optional<Path> keyFile) throws IOException {
+        return keyFile.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(keyFile.get()));
+    }
+
+    /**
+     * @param verified what the archives were found to hold already, if they were read before
+     * @param notes what else an operator should read before saying yes
+     */
+    Procedure procedure(RestoreParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes)
+            throws IOException {
+        // Read when it is needed: an operation can be taken back, or gone on with after the unpacking, without the key.
+        Unpacker unpacker = (same, directory, listener) ->
+                unpacker(parameters, verified, key(keyFile(parameters))).unpack(fetched(same), directory, listener);
+        RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, prover(parameters));
+        boolean whole = parameters.cluster() != null;
+        List<Step> steps = whole ? ofCluster(restore, parameters) : restore.ofDirectory();
+        List<String> consequences = new ArrayList<>(consequences(parameters, notes));
+        if (whole && invocation.hasToken()) {
+            consequences.add(TokenCarryOver.CONSEQUENCE);
+        }
+        String what = whole ? parameters.cluster() : parameters.places().get(0).data();
+        return new Procedure(
+                name(),
+                "Restore " + what + " from " + archives(parameters),
+                whole ? "context " + what : "data directory " + what,
+                Optional.of(parameters.point().clusterId()),
+                Json.mapper().valueToTree(parameters),
+                steps,
+                consequences);
+    }
+
+    private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
+        NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
+        return restore.ofCluster(nodes, new TokenCarryOver(invocation, nodes)::leaveIn);
+    }
+
+    /** Copies of remote archives go with the process that fetched them, so whoever resumes fetches them again. */
+    private RestoreParameters fetched(RestoreParameters parameters) throws IOException {
+        if (parameters.repository() == null || parameters.archives().stream().allMatch(Files::exists)) {
+            return parameters;
+        }
+        Repository repository = RepositoryOption.open(invocation, parameters.repository());
+        List<Path> copies = new ArrayList<>();
+        for (Path archive : parameters.archives()) {
+            copies.add(repository.file(repository.require(archive.getFileName().toString())));
+        }
+        return parameters.in(copies);
+    }
+
+    private static String archives(RestoreParameters parameters) {
+        int before = parameters.continued().size();
+        return parameters.shownArchive()
+                + (before == 0
+                        ? ""
+                        : " and the " + (before == 1 ? "one" : before + " backups") + " that it depends on");
+    }
+
+    /** The node whose host unpacks the archive; empty where this machine does, with the rights of this user. */
+    private Optional<NodeEntry> unpackingHost(RestoreParameters parameters) {
+        return Optional.ofNullable(parameters.places().get(0).node())
+                .map(id -> NodeArgument.entry(invocation.context(), id))
+                .filter(node -> !invocation.hosts().isPlayground(node));
+    }
+
+    private Unpacker unpacker(RestoreParameters parameters, Optional<RestorePoint> verified, Optional<BackupKey> key) {
+        return unpackingHost(parameters)
+                .<Unpacker>map(node -> new HostUnpacker(
+                        invocation.hosts().host(node), invocation.hosts().offlineAgent(node), verified, key))
+                .orElseGet(() -> new LocalUnpacker(verified, key));
+    }
+
+    /** Every host of a node has the agent's program; a machine where only a directory is restored need not. */
+    private Optional<OfflineAgentRunner> prover(RestoreParameters parameters) {
+        Optional<NodeEntry> host = unpackingHost(parameters);
+        if (host.isPresent()) {
+            return host.map(node -> invocation.hosts().offlineAgent(node));
+        }
+        if (whyUnproven(parameters).isPresent()) {
+            return Optional.empty();
+        }
+        String program = AgentBinaryLocator.find(invocation.environment()).toString();
+        return Optional.of(new OfflineAgentRunner(invocation.hosts().thisMachine(), program, false));
+    }
+
+    /** Why the restored keys cannot be compared with what the archive says; empty if they are compared. */
+    Optional<String> whyUnproven(RestoreParameters parameters) {
+        if (unpackingHost(parameters).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            AgentBinaryLocator.find(invocation.environment());
+            return Optional.empty();
+        } catch (CtlException noProgram) {
+            return Optional.of(noProgram.getMessage());
+        }
+    }
+
+    /**
+     * For one directory, no step needs the lease: its agent is stopped, and the lock in it keeps others out. For a
+     * cluster, the steps until it is stopped need it, and again those from the moment that the founder serves.
+     */
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        RestoreParameters known = Procedure.readParameters(parameters, RestoreParameters.class);
+        if (known.cluster() == null) {
+            return LeasePolicy.NONE;
+        }
+        return new LeasePolicy(step -> step <= RestoreSteps.STOP || step > known.foundingStep(), true, false);
+    }
+
+    /** Until the founder serves, nobody can have written anything: putting the old data back loses nothing. */
+    @Override
+    public boolean isTakenBackAfter(Operation found, int step) {
+        RestoreParameters known = found.parameters(RestoreParameters.class);
+        return known.cluster() == null
+                || step <= known.foundingStep() && !inPlace(known, found).isBegun();
+    }
+
+    @Override
+    public boolean hasStopped(Operation now) {
+        RestoreParameters known = now.parameters(RestoreParameters.class);
+        return known.cluster() != null && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
+    }
+
+    /** Once the archive is in its place, a machine that boots founds the cluster by itself. */
+    private static StepState inPlace(RestoreParameters known, Operation operation) {
+        return operation.steps().get(known.foundingStep() - 2);
+    }
+
+    @Override
+    public List<String> lossOfAbort(Operation operation) {
+        RestoreParameters known = operation.parameters(RestoreParameters.class);
+        if (known.cluster() == null || !inPlace(known, operation).isBegun()) {
+            return List.of();
+        }
+        String since = inPlace(known, operation)
+                .beganMillis()
+                .map(millis -> " since " + Instant.ofEpochMilli(millis))
+                .orElse("");
+        return List.of("NO LONGER VISIBLE: everything that clients have written" + since + "; that data is kept in "
+                + known.places().get(0).in(operation.id()).aborted() + " on "
+                + known.nodes().get(0));
+    }
+
+    private List<String> consequences(RestoreParameters parameters, List<String> notes) {
+        RestorePointSummary point = parameters.point();
+        List<String> consequences = new ArrayList<>(
+                List.of("KEPT: the state at index " + point.index() + ", " + point.stamp() + ": " + extent(point)));
+        consequences.addAll(notes);
+        if (parameters.cluster() != null) {
+            consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreSteps.STOP + " until step "
+                    + parameters.foundingStep() + " is done");
+        }
+        consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");
+        consequences.addAll(point.warnings());
+        if (parameters.newClusterId() != null) {
+            consequences.add("the restore creates a new cluster, " + parameters.newClusterId()
+                    + ", which can run alongside the original; its first backup will be a full backup, even with"
+                    + " --incremental");
+        }
+        if (parameters.cluster() == null) {
+            consequences.add("no lease is acquired: a stopped node's data directory is protected by its own lock");
+            consequences.add("when you start the agent, it bootstraps a new epoch from this data; in a cluster,"
+                    + " it needs raft.bootstrap: true");
+        }
+        if (parameters.cluster() != null) {
+            leftOut(parameters).ifPresent(consequences::add);
+            consequences.add("while the cluster is up, it rejects other operations until the restore has finished");
+        }
+        return consequences;
+    }
+
+    private static String extent(RestorePointSummary point) {
+        String keys = point.keyCount() == 1 ? "1 key" : point.keyCount() + " keys";
+        if (point.logEntries() == 0) {
+            return keys;
+        }
+        return "a snapshot with " + keys + ", and the "
+                + (point.logEntries() == 1 ? "log entry" : point.logEntries() + " log entries") + " written after it";
+    }
+
+    /** Those of the inventory that this restore does not touch. */
+    private Optional<String> leftOut(RestoreParameters parameters) {
+        List<String> others = invocation.context().nodes().stream()
+                .map(NodeEntry::id)
+                .filter(id -> !parameters.nodes().contains(id))
+                .toList();
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of("NOT RESTORED: " + String.join(", ", others)
+                        + ". A node that returns with its old data rejects client requests (SUPERSEDED); "
+                        + RejoinAdvice.of("ID"));
+    }
+
+    @Override
+    public void tidy(Operation ended) throws IOException {
+        RestoreParameters parameters = ended.parameters(RestoreParameters.class);
+        NodeFiles files = parameters.cluster() == null
+                ? NodeFiles.HERE
+                : NodeGroup.of(invocation, parameters.places()).founder().files();
+        files.data(parameters.places().get(0).in(ended.id())).move(DataMove.TIDY);
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        RestoreParameters parameters = done.parameters(RestoreParameters.class);
+        RestorePointSummary point = parameters.point();
+        List<String> restored = parameters.places().stream()
+                .map(place -> place.node() == null ? place.data() : place.node())
+                .toList();
+        List<String> aside = parameters.places().stream()
+                .filter(place -> place.aside() != null)
+                .map(place -> place.node() == null ? place.aside() : place.node() + ":" + place.aside())
+                .toList();
+        RestoredLocks locks =
+                parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);
+        CommandReport report = CommandReport.of(
+                        "Restored", new Restored(point.index(), point.stamp(), restored, aside, locks.locks()))
+                .line("restored to index ", point.index(), ", ", point.stamp())
+                .names(restored);
+        aside.forEach(path -> report.line("  set aside  ", path));
+        locks.addTo(report);
+        return report.line(
+                parameters.cluster() == null
+                        ? "  next: start the agent"
+                        : "  next: raftkvctl health; delete the data that was set aside once you are sure"
+                                + " that it is no longer needed");
+    }
+}

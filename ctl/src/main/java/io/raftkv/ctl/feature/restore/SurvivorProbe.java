@@ -1,0 +1,274 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.StatsResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.HostService;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What is left of a cluster without a majority: asked of the agents, of the hosts, and of the files of stopped nodes.
+ */
+final class SurvivorProbe {
+    private static final Duration ANSWER_MAX = Duration.ofMillis(2500);
+    /** Several default election timeouts: a node that follows a leader for longer than this still hears from it. */
+    private static final Duration GIVEN_UP_MAX = Duration.ofSeconds(10);
+
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+    /** In {@code /stats}: a member that has no vote, and is as good a survivor as any. */
+    private static final String LEARNER = "Learner";
+
+    private final Invocation invocation;
+    private final Context context;
+
+    SurvivorProbe(Invocation invocation) {
+        this.invocation = invocation;
+        this.context = invocation.context();
+    }
+
+    private record ProbeResult(Optional<Survivor> survivor, boolean runs, String gone) {
+        static ProbeResult gone(String why) {
+            return new ProbeResult(Optional.empty(), false, why);
+        }
+    }
+
+    /** What may pass by itself within seconds. */
+    private static final class NotSettledException extends CtlException {
+        private static final long serialVersionUID = 1L;
+
+        NotSettledException(ExitCode code, String problem, String remedy) {
+            super(code, problem, remedy);
+        }
+    }
+
+    /**
+     * A leader that this machine cannot reach may still reach the others: if they keep following it, it has a majority.
+     */
+    private static NotSettledException leaderFollowed(String who, String leader) {
+        return new NotSettledException(
+                ExitCode.REFUSED,
+                who + " " + leader
+                        + ", which is unreachable from this machine. If the nodes can still reach that leader,"
+                        + " quorum is not lost",
+                "if the leader has failed, the nodes will detect it shortly; then run this command again");
+    }
+
+    /**
+     * Waits until nodes stop following a leader that has just died, and until services that are starting either answer
+     * or have failed.
+     *
+     * @throws CtlException when a node leads: then nothing is lost
+     */
+    SurvivorProbeResult look() {
+        Deadline deadline = Deadline.in(invocation
+                .givenTimeout()
+                .filter(given -> given.compareTo(GIVEN_UP_MAX) < 0)
+                .orElse(GIVEN_UP_MAX));
+        while (true) {
+            boolean patient = !deadline.isOver();
+            try {
+                return lookOnce(patient);
+            } catch (NotSettledException e) {
+                if (!patient) {
+                    throw e;
+                }
+                deadline.pause(INTERVAL);
+            }
+        }
+    }
+
+    /** @param patient whether there is time left to look again */
+    private SurvivorProbeResult lookOnce(boolean patient) {
+        if (context.nodes().isEmpty()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "context " + context.name() + " has no nodes, so their hosts cannot be reached",
+                    "raftkvctl context add " + context.name()
+                            + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
+                            + " for each node");
+        }
+        ClusterStatus clusterStatus = invocation.survey().take();
+        if (clusterStatus.hasLeader()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    clusterStatus.leader() + " is the leader of " + context.name()
+                            + ": the cluster has quorum and does not need recovery",
+                    "raftkvctl status; to remove a failed node: raftkvctl remove ID");
+        }
+        if (!clusterStatus.leader().isEmpty()) {
+            throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
+        }
+        List<ProbeResult> glances = Parallel.each(context.nodes(), node -> glance(node, clusterStatus, patient));
+        List<Survivor> survivors = new ArrayList<>();
+        List<String> running = new ArrayList<>();
+        Map<String, String> gone = new LinkedHashMap<>();
+        for (int i = 0; i < glances.size(); i++) {
+            String id = context.nodes().get(i).id();
+            ProbeResult glance = glances.get(i);
+            glance.survivor().ifPresent(survivors::add);
+            if (glance.runs()) {
+                running.add(id);
+            }
+            if (glance.gone() != null) {
+                gone.put(id, glance.gone());
+            }
+        }
+        if (!running.isEmpty()) {
+            // Agents do not report the term of their last entry, so their figures cannot be compared with those of
+            // files.
+            survivors.replaceAll(SurvivorProbe::withoutTerm);
+        }
+        return new SurvivorProbeResult(survivors, running, gone, members(survivors, clusterStatus));
+    }
+
+    /** As known by the survivor with the newest data; otherwise, as known by the agents that answer. */
+    private List<KnownMember> members(List<Survivor> survivors, ClusterStatus clusterStatus) {
+        return survivors.stream()
+                .filter(each -> !each.members().isEmpty())
+                .max(Comparator.comparingLong(Survivor::epoch)
+                        .thenComparingLong(each -> each.extent().term())
+                        .thenComparingLong(each -> each.extent().index()))
+                .map(Survivor::members)
+                .orElseGet(() -> membersOf(clusterStatus));
+    }
+
+    /** If no agent reports them, the inventory is used until files are read. */
+    private List<KnownMember> membersOf(ClusterStatus clusterStatus) {
+        List<KnownMember> told = clusterStatus.members().stream()
+                .map(node -> new KnownMember(node.id(), node.isVoter()))
+                .toList();
+        return told.isEmpty()
+                ? context.nodes().stream()
+                        .map(node -> new KnownMember(node.id(), true))
+                        .toList()
+                : told;
+    }
+
+    /**
+     * An agent reports the members as of the last entry that it knows to be committed. After a restart without a
+     * leader, it may know only itself. The inventory is used then, until files are read.
+     */
+    private List<KnownMember> withInventory(List<KnownMember> told) {
+        List<KnownMember> members = new ArrayList<>(told);
+        context.nodes().stream()
+                .map(NodeEntry::id)
+                .filter(id -> told.stream().noneMatch(member -> member.name().equals(id)))
+                .forEach(id -> members.add(new KnownMember(id, true)));
+        return members;
+    }
+
+    private ProbeResult glance(NodeEntry node, ClusterStatus clusterStatus, boolean patient) {
+        Optional<NodeStatus> answers = clusterStatus.node(node.id()).filter(NodeStatus::isUp);
+        HostService service = invocation.hosts().service(node);
+        boolean starting = false;
+        try {
+            ServiceStatus status = service.status();
+            starting = status.state() == ServiceState.STARTING;
+            if (status.isDown() || status.isBetweenStarts()) {
+                return new StoppedMember(invocation, node)
+                        .read()
+                        .map(survivor -> new ProbeResult(Optional.of(survivor), !status.isDown(), null))
+                        .orElseGet(() -> ProbeResult.gone("there is no data in " + node.dataDirectory()));
+            }
+        } catch (CtlException e) {
+            // An agent that refuses its data is started again and again, and locks the directory each time.
+            boolean startedMeanwhile = starting && e.exitCode() == ExitCode.LOCKED;
+            if (answers.isEmpty() && isOutOfReach(e)) {
+                return ProbeResult.gone(e.getMessage());
+            }
+            if (!startedMeanwhile) {
+                throw e;
+            }
+        }
+        if (starting && answers.isEmpty() && patient) {
+            throw new NotSettledException(
+                    ExitCode.TIMEOUT, node.id() + " is starting", "raftkvctl node logs " + node.id());
+        }
+        if (answers.isPresent() && answers.get().cluster() == null) {
+            return ProbeResult.gone("its agent is running, but belongs to no cluster");
+        }
+        return new ProbeResult(Optional.of(told(node, clusterStatus)), true, null);
+    }
+
+    /** Whether the host is gone. One that refuses the login is not: it only needs the right key. */
+    private static boolean isOutOfReach(CtlException e) {
+        return e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.TIMEOUT;
+    }
+
+    /** What a running agent says; one that does not answer can still be stopped and read. */
+    private Survivor told(NodeEntry node, ClusterStatus clusterStatus) {
+        String cluster = null;
+        long epoch = 0;
+        SurvivorLogExtent extent = SurvivorLogExtent.told(0, 0);
+        List<KnownMember> members = withInventory(membersOf(clusterStatus));
+        String leader = "";
+        Optional<String> fence = Optional.empty();
+        try {
+            AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+            StatsResponse stats = agent.stats();
+            leader = stats.raft().leader();
+            cluster = stats.node().clusterId();
+            epoch = stats.node().epoch();
+            extent = SurvivorLogExtent.told(
+                    stats.raft().lastIndex(), stats.raft().commitIndex());
+            if (stats.raft().commitIndex() >= stats.raft().lastIndex()) {
+                members = membersOf(clusterStatus);
+            }
+            fence = fence(agent.health(), stats);
+        } catch (CtlException noFigures) {
+            // It counts as one that holds nothing, until its files are read.
+        }
+        if (leader != null && !leader.isEmpty()) {
+            throw leaderFollowed(node.id() + " follows", leader);
+        }
+        SurvivorHealth health = fence.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
+        return new Survivor(node.id(), cluster, epoch, extent, health, 0, fence.orElse(null), members);
+    }
+
+    /**
+     * Why a running node will never vote again, such as one that was put back to an old copy of its data: it answers,
+     * and still cannot help to elect anybody. The agent's own remedy is left out, for this command is one.
+     */
+    private static Optional<String> fence(HealthResponse health, StatsResponse stats) {
+        boolean votes = !Boolean.FALSE.equals(health.votes());
+        return votes || stats.raft().state().equals(LEARNER)
+                ? Optional.empty()
+                : Optional.of(LegacyHealthParser.problems(health).stream()
+                        .findFirst()
+                        .map(HealthProblem::message)
+                        .orElse("it does not vote"));
+    }
+
+    private static Survivor withoutTerm(Survivor survivor) {
+        SurvivorLogExtent told = SurvivorLogExtent.told(
+                survivor.extent().index(), survivor.extent().committed());
+        return new Survivor(
+                survivor.node(),
+                survivor.clusterId(),
+                survivor.epoch(),
+                told,
+                survivor.health(),
+                survivor.supersededBy(),
+                survivor.problem(),
+                survivor.members());
+    }
+}

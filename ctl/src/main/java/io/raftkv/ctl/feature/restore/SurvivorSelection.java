@@ -1,0 +1,94 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The survivor that a cluster goes on from.
+ *
+ * @param remarks what this choice costs, and what else an operator should know of it
+ */
+record SurvivorSelection(Survivor chosen, List<String> remarks) {
+    /** If two hold the same, the one without damage; then by name, so that the choice is always the same. */
+    private static final Comparator<Survivor> ORDER =
+            Survivor.REACH.reversed().thenComparing(Survivor::health).thenComparing(Survivor::node);
+
+    public SurvivorSelection {
+        remarks = List.copyOf(remarks);
+    }
+
+    /**
+     * The usable one that reaches furthest.
+     *
+     * @param wanted by the operator, whatever the others hold
+     * @throws CtlException when none can go on, or not the wanted one
+     */
+    public static SurvivorSelection among(List<Survivor> survivors, Optional<String> wanted) {
+        List<Survivor> usable =
+                survivors.stream().filter(Survivor::isUsable).sorted(ORDER).toList();
+        Survivor chosen = wanted.map(node -> named(node, survivors))
+                .or(() -> usable.stream().findFirst())
+                .orElseThrow(() -> noneUsable(survivors));
+        List<String> remarks = new ArrayList<>();
+        if (chosen.health() == SurvivorHealth.DEGRADED) {
+            remarks.add(chosen.node() + " has corrupt data, but the recovery does not need the affected part: "
+                    + chosen.problem());
+        }
+        for (Survivor other : survivors) {
+            if (!other.equals(chosen)) {
+                remark(chosen, other).ifPresent(remarks::add);
+            }
+        }
+        return new SurvivorSelection(chosen, remarks);
+    }
+
+    private static Survivor named(String node, List<Survivor> survivors) {
+        Survivor named = survivors.stream()
+                .filter(each -> each.node().equals(node))
+                .findFirst()
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "--use: " + node + " is not a survivor",
+                        "survivors: " + survivors.stream().map(Survivor::node).collect(Collectors.joining(", "))));
+        if (!named.isUsable()) {
+            throw new CtlException(
+                    ExitCode.DAMAGED,
+                    "--use: the cluster cannot be recovered from " + node + ": " + named.problem(),
+                    "omit --use to select the best survivor automatically");
+        }
+        return named;
+    }
+
+    private static CtlException noneUsable(List<Survivor> survivors) {
+        return new CtlException(
+                ExitCode.DAMAGED,
+                "the cluster cannot be recovered from any survivor: "
+                        + survivors.stream()
+                                .map(each -> each.node() + ": " + each.problem())
+                                .collect(Collectors.joining("; ")),
+                "restore a backup: raftkvctl backup list, raftkvctl restore plan");
+    }
+
+    private static Optional<String> remark(Survivor chosen, Survivor other) {
+        boolean further = other.reachesFurtherThan(chosen);
+        if (!other.isUsable()) {
+            return Optional.of(other.node() + " is not used: " + other.problem()
+                    + (further
+                            ? ". It had newer data, up to " + other.reach()
+                                    + ": data stored only on that node will be lost"
+                            : ". It had nothing that " + chosen.node() + " lacks"));
+        }
+        if (further) {
+            return Optional.of(other.node() + " has newer data, up to " + other.reach()
+                    + ": data stored only on that node will be lost");
+        }
+        return Survivor.REACH.compare(chosen, other) == 0
+                ? Optional.of(other.node() + " has exactly the same data")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,55 @@
+package io.raftkv.ctl.feature.restore;
+
+import io.raftkv.api.Json;
+import io.raftkv.api.access.TokenApi;
+import io.raftkv.api.access.TokensResponse;
+import io.raftkv.ctl.base.cluster.ManagedNode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.host.RemoteFilePermissions;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Takes the tokens of a running cluster through its restore. Those of the backup would let revoked ones in again, and lock out
+ * newer ones, perhaps that of the restore itself. The founder finds their hashes beside its data.
+ */
+record TokenCarryOver(Invocation invocation, NodeGroup nodes) {
+    static final String CONSEQUENCE =
+            "the current tokens are preserved if a node is still reachable. Otherwise, the backup's"
+                    + " tokens are restored: check raftkvctl token list afterward, and run raftkvctl login --host"
+                    + " NODE if your token is rejected";
+
+    /** @param unpacked the founder's next data directory */
+    void leaveIn(Path unpacked) {
+        if (!invocation.hasToken()) {
+            return;
+        }
+        Parallel.each(nodes.all(), this::of).stream()
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(TokensResponse::revision))
+                .ifPresent(newest -> {
+                    Host host = invocation
+                            .hosts()
+                            .host(NodeArgument.entry(
+                                    invocation.context(), nodes.founder().id()));
+                    String owner =
+                            new RemoteFile(host, unpacked.toString()).rights().owner();
+                    new RemoteFile(host, unpacked.resolve(TokenApi.CARRIED_FILE).toString())
+                            .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
+                });
+    }
+
+    private Optional<TokensResponse> of(ManagedNode node) {
+        try {
+            return Optional.of(invocation.client().at(node.http()).tokens(true));
+        } catch (CtlException downOrOfAnEarlierVersion) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.raftkv.ctl.feature.support;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.backup.TarHeader;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.disk.TemporaryDirectory;
+import io.raftkv.util.ErrorMessages;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+
+/** The archive of a bundle. Only its owner may read it. It gets its name when it is whole; until then, nothing of it stays. */
+final class BundleArchive implements Closeable {
+    private static final String STEM = "raftkv-support-";
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final Path path;
+    private final Instant made;
+    private final TemporaryDirectory beside;
+    private final Path unfinished;
+
+    private BundleArchive(Path path, Instant made) throws IOException {
+        this.path = path;
+        this.made = made;
+        this.beside = TemporaryDirectory.in(path.getParent(), new LocalDisk(), "." + STEM);
+        try {
+            this.unfinished = Files.createTempFile(beside.path(), null, null);
+        } catch (IOException e) {
+            beside.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Finds out whether it can be written, before anything is collected.
+     *
+     * @param target a new file, or a directory
+     */
+    static BundleArchive prepare(Path target, String context, Instant now) {
+        Path path = target.toAbsolutePath();
+        if (Files.isDirectory(path)) {
+            path = path.resolve(STEM + context + "-" + STAMP.format(now) + ".tar.gz");
+        } else if (!path.toString().matches("(?is).*\\.(tar\\.gz|tgz)")) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + target + "' is not a directory and does not end in .tar.gz",
+                    "specify an existing directory, or a file such as bundle.tar.gz");
+        }
+        try {
+            if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                throw new FileAlreadyExistsException(path.toString());
+            }
+            return new BundleArchive(path, now);
+        } catch (IOException e) {
+            throw failure(path, e);
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /**
+     * @param files their texts by their paths, which are short and in ASCII
+     * @return the size of the archive in bytes
+     */
+    long write(Map<String, String> files) {
+        try {
+            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
+                    GZIPOutputStream out = new GZIPOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES)) {
+                writeTar(files, out);
+                out.finish();
+                channel.force(true);
+            }
+            publish();
+            return Files.size(path);
+        } catch (IOException e) {
+            throw failure(path, e);
+        }
+    }
+
+    private void writeTar(Map<String, String> files, OutputStream out) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            byte[] bytes = file.getValue().getBytes(StandardCharsets.UTF_8);
+            out.write(TarHeader.file(STEM + STAMP.format(made) + "/" + file.getKey(), bytes.length, made));
+            out.write(bytes);
+            out.write(new byte[TarHeader.paddingBytes(bytes.length)]);
+        }
+        out.write(new byte[2 * TarHeader.BLOCK_BYTES]);
+    }
+
+    /** A link never takes the place of a file, not even of one that appears at this very moment. */
+    private void publish() throws IOException {
+        try {
+            Files.createLink(path, unfinished);
+        } catch (FileSystemException takenOrWithoutLinks) {
+            Files.move(unfinished, path);
+        }
+        new LocalDisk().syncDirectory(path.getParent());
+    }
+
+    private static CtlException failure(Path path, IOException problem) {
+        ExitCode code =
+                problem instanceof FileAlreadyExistsException ? ExitCode.REFUSED : CtlException.exitCodeOf(problem);
+        return new CtlException(
+                code == ExitCode.FAILURE ? ExitCode.NOT_WRITABLE : code,
+                "cannot write " + path + ": " + ErrorMessages.reason(problem),
+                "specify another file or directory",
+                problem);
+    }
+
+    @Override
+    public void close() throws IOException {
+        beside.close();
+    }
+}

@@ -1,0 +1,73 @@
+package io.raftkv.ctl.feature.support;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.host.HostOutputRedactor;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.util.DaemonThreads;
+import io.raftkv.util.ErrorMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * What a part gave by its deadline.
+ *
+ * @param shortened whether its oldest lines were left out, because there are too many
+ * @param problem why it is missing, or ends too early
+ */
+record CollectedPart(BundlePart part, String text, boolean shortened, Optional<String> problem) {
+    /** Each part has a thread of its own, so all that hang cost one deadline together. No part can fail the others. */
+    static List<CollectedPart> all(List<BundlePart> parts, Duration time) {
+        Deadline deadline = Deadline.in(time);
+        List<CollectionTask> running = parts.stream().map(CollectionTask::start).toList();
+        return running.stream().map(each -> each.await(deadline, time)).toList();
+    }
+
+    boolean hasFile() {
+        return problem.isEmpty() || !text.isEmpty();
+    }
+
+    private record CollectionTask(BundlePart part, PartBuffer content, Future<?> end) {
+        static CollectionTask start(BundlePart part) {
+            PartBuffer content = new PartBuffer();
+            FutureTask<?> task = new FutureTask<>(() -> {
+                part.source().writeTo(content);
+                return null;
+            });
+            DaemonThreads.start("collect " + part.path(), task);
+            return new CollectionTask(part, content, task);
+        }
+
+        CollectedPart await(Deadline deadline, Duration time) {
+            try {
+                end.get(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+                return new CollectedPart(part, content.toString(), content.isShortened(), Optional.empty());
+            } catch (ExecutionException e) {
+                return failed(ErrorMessages.of(e.getCause()));
+            } catch (TimeoutException e) {
+                end.cancel(true);
+                return failed("not finished within " + HumanDuration.of(time));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CtlException(ExitCode.INTERRUPTED, "interrupted; nothing was written", null, e);
+            }
+        }
+
+        private CollectedPart failed(String why) {
+            String line = why.lines().findFirst().orElse("");
+            String bare = part.node() == null ? line : line.replace(part.node() + ": ", "");
+            return new CollectedPart(
+                    part,
+                    content.toString(),
+                    content.isShortened(),
+                    Optional.of(Redactor.text(HostOutputRedactor.of(bare))));
+        }
+    }
+}

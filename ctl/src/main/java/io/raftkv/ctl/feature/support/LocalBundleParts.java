@@ -1,0 +1,149 @@
+package io.raftkv.ctl.feature.support;
+
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.JournalRecord.Begun;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationState;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.journal.StepPhase;
+import io.raftkv.ctl.base.journal.StepState;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Verbosity;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.audit.UserAuditLog;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a bundle has from this machine: how the cluster looks from here, and what this user has done to it. */
+final class LocalBundleParts {
+    /** Doctor waits for a silent node several times in a row, and has other work besides. */
+    private static final int WAITS_MAX = 9;
+
+    private static final Duration PATIENCE_MIN = Duration.ofSeconds(1);
+
+    private final Invocation invocation;
+    private final Set<String> nodes;
+    private final Instant since;
+
+    /** Without its title, parameters and errors, which are free text. Of a damaged journal, only id and state are known. */
+    private record OperationOutline(
+            String id,
+            OperationState state,
+            String kind,
+            OperatorIdentity operator,
+            String program,
+            String begun,
+            List<StepOutline> steps) {}
+
+    private record StepOutline(int step, String name, StepPhase state, String begun, String ended) {}
+
+    LocalBundleParts(Invocation invocation, ClusterStatus status, Instant since) {
+        this.invocation = invocation;
+        this.nodes = status.nodes().stream().map(NodeStatus::id).collect(Collectors.toSet());
+        this.since = since;
+    }
+
+    List<BundlePart> all(Duration deadline) {
+        Duration patience = Collections.max(List.of(PATIENCE_MIN, deadline.dividedBy(WAITS_MAX)));
+        List<BundlePart> parts = new ArrayList<>();
+        parts.add(printed("status.txt", patience, "status"));
+        parts.add(printed("doctor.txt", patience, "doctor"));
+        if (invocation.context().nodes().stream().anyMatch(node -> node.ssh().isPresent())) {
+            // One machine that hangs keeps the whole examination from ending.
+            parts.add(printed("doctor-no-hosts.txt", patience, "doctor", "--no-hosts"));
+        }
+        parts.add(BundlePart.own("commands.jsonl", this::commands));
+        parts.add(BundlePart.own("operations.jsonl", this::operations));
+        return parts;
+    }
+
+    private BundlePart printed(String name, Duration patience, String command, String... options) {
+        return BundlePart.own(name, content -> {
+            ByteArrayOutputStream text = new ByteArrayOutputStream();
+            PrintStream stream = new PrintStream(text, true, StandardCharsets.UTF_8);
+            Console console = new Console(InputStream.nullInputStream(), stream, stream, false, false, false);
+            invocation.consult(
+                    invocation.command(command, options),
+                    new Output(console, OutputFormat.WIDE, Verbosity.QUIET, false),
+                    patience);
+            content.text(text.toString(StandardCharsets.UTF_8));
+        });
+    }
+
+    /** The first line of a command is written before its context is known, so the second one decides. */
+    private void commands(PartBuffer content) throws IOException {
+        List<CommandAuditEntry> entries =
+                new ArrayList<>(UserAuditLog.of(invocation.environment()).since(since));
+        Set<String> elsewhere = entries.stream()
+                .filter(entry -> entry.context() != null && !isHere(entry.context()))
+                .map(CommandAuditEntry::id)
+                .collect(Collectors.toSet());
+        Collections.reverse(entries);
+        entries.stream()
+                .filter(entry -> !elsewhere.contains(entry.id()))
+                .forEach(entry -> content.entry(Redactor.command(entry, nodes)));
+    }
+
+    private void operations(PartBuffer content) throws IOException {
+        List<StoredOperation> all =
+                new ArrayList<>(OperationRunner.store(invocation.environment()).list());
+        Collections.reverse(all);
+        all.stream().filter(this::matters).forEach(stored -> content.entry(outline(stored)));
+    }
+
+    private boolean matters(StoredOperation stored) {
+        return stored.operation()
+                .map(known -> isHere(known.begun().context())
+                        && (stored.isUnfinished() || known.lastMillis() >= since.toEpochMilli()))
+                .orElse(true);
+    }
+
+    private boolean isHere(String context) {
+        return invocation.context().name().equals(context);
+    }
+
+    private OperationOutline outline(StoredOperation stored) {
+        if (stored.operation().isEmpty()) {
+            return new OperationOutline(stored.id(), stored.state(), null, null, null, null, null);
+        }
+        Operation operation = stored.operation().get();
+        Begun begun = operation.begun();
+        return new OperationOutline(
+                stored.id(),
+                stored.state(),
+                begun.kind(),
+                begun.operator(),
+                begun.program(),
+                time(begun.atMillis()),
+                operation.steps().stream().map(this::outline).toList());
+    }
+
+    private StepOutline outline(StepState step) {
+        return new StepOutline(
+                step.number(),
+                Redactor.step(step.name(), nodes),
+                step.progress(),
+                step.beganMillis().map(LocalBundleParts::time).orElse(null),
+                step.endedMillis().map(LocalBundleParts::time).orElse(null));
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** What people and programs did, from this user's commands and the requests that the nodes recorded. */
+final class AdminActionIndex {
+    /** So many actions are hardly ever under way at once. */
+    private static final int OVERLAPPING_MAX = 16;
+
+    /** Ids of operations are short, and different machines choose them; this long after, it is another one. */
+    private static final Duration PAUSE_MAX = Duration.ofHours(1);
+
+    /** A command writes its journal's first line after its own, once its plan is confirmed. */
+    private static final Duration CONFIRMATION_MAX = Duration.ofMinutes(10);
+
+    private final List<AdminAction> all = new ArrayList<>();
+    private final List<TimelineEntry> denials = new ArrayList<>();
+    private final Map<String, NavigableMap<Instant, AdminAction>> commandsByOperator = new HashMap<>();
+    private final NavigableMap<Instant, AdminAction> backups = new TreeMap<>();
+    private final NavigableMap<Instant, AdminAction> steering = new TreeMap<>();
+    private final Map<String, AdminAction> underWay = new HashMap<>();
+
+    /** @param folded whether a request becomes part of the command or operation that it belongs to */
+    AdminActionIndex(TimelineSources sources, boolean folded) {
+        sources.commands().forEach(command -> add(command, sources.operations()));
+        for (TimelineRequest request : sources.requests()) {
+            if (isDenied(request.entry())) {
+                denials.add(denial(request));
+            } else if (folded) {
+                add(request.entry(), request.time());
+            } else {
+                all.add(AdminAction.of(request.entry(), request.time(), false));
+            }
+        }
+        all.stream().filter(AdminAction::steers).forEach(action -> steering.put(action.since(), action));
+    }
+
+    private void add(CommandAuditEntry command, List<StoredOperation> journals) {
+        AdminAction action =
+                AdminAction.of(command, command.exitCode() == null ? journal(command, journals) : Optional.empty());
+        all.add(action);
+        commandsByOperator
+                .computeIfAbsent(
+                        command.operator().user() + "@" + command.operator().host(), name -> new TreeMap<>())
+                .put(action.since(), action);
+        if (action.isBackup()) {
+            backups.put(action.since(), action);
+        }
+    }
+
+    /** A command that has not ended has not named its operation yet: that is the next one that this user began. */
+    static Optional<StoredOperation> journal(CommandAuditEntry command, List<StoredOperation> journals) {
+        long begun = Instant.parse(command.time()).toEpochMilli();
+        return journals.stream()
+                .filter(stored ->
+                        begunMillis(stored) >= begun && begunMillis(stored) - begun < CONFIRMATION_MAX.toMillis())
+                .min(Comparator.comparing(AdminActionIndex::begunMillis));
+    }
+
+    private static long begunMillis(StoredOperation stored) {
+        return stored.operation()
+                .map(Operation::begun)
+                .map(begun -> begun.atMillis())
+                .orElse(0L);
+    }
+
+    private void add(AuditEntry request, Instant time) {
+        NavigableMap<Instant, AdminAction> commands = request.action().equals(AdminAction.BACKUP)
+                ? backups
+                : commandsByOperator.getOrDefault(request.operator(), new TreeMap<>());
+        Optional<AdminAction> command = latest(
+                commands,
+                time,
+                action -> action.covers(time) && Objects.equals(action.operation(), request.operation()));
+        if (command.isPresent()) {
+            command.get().include(request);
+            return;
+        }
+        boolean takes = request.action().equals(AdminAction.TAKE_LEASE);
+        String thread = request.operation() != null ? request.operation() : "lease of " + AdminAction.who(request);
+        AdminAction action = underWay.get(thread);
+        boolean belongs = request.operation() != null || (request.lease() != null && !takes);
+        if (action != null && belongs && time.isBefore(action.until().plus(PAUSE_MAX))) {
+            action.continueWith(request, time);
+            return;
+        }
+        action = AdminAction.of(request, time, true);
+        all.add(action);
+        if (takes || belongs) {
+            underWay.put(thread, action);
+        }
+    }
+
+    private static Optional<AdminAction> latest(
+            NavigableMap<Instant, AdminAction> actions, Instant time, Predicate<AdminAction> fits) {
+        List<AdminAction> candidates = new ArrayList<>();
+        for (AdminAction action : actions.headMap(time, true).descendingMap().values()) {
+            if (candidates.size() == OVERLAPPING_MAX) {
+                break;
+            }
+            candidates.add(action);
+        }
+        // One that began a moment later, by another clock, comes last.
+        Optional.ofNullable(actions.higherEntry(time)).ifPresent(next -> candidates.add(next.getValue()));
+        return candidates.stream().filter(fits).findFirst();
+    }
+
+    private static boolean isDenied(AuditEntry request) {
+        return request.status() == 401 || request.status() == 403;
+    }
+
+    private static TimelineEntry denial(TimelineRequest request) {
+        AuditEntry entry = request.entry();
+        String gist = AdminAction.who(entry) + " was denied access (" + entry.code() + ")";
+        return TimelineEntry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, gist)
+                .adding(": " + entry.action())
+                .counted(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
+    }
+
+    /** The action that restarted nodes or moved the leadership from one time to the other. */
+    Optional<AdminAction> steering(Instant since, Instant until) {
+        return latest(steering, since, action -> action.covers(since) && action.covers(until));
+    }
+
+    List<TimelineEntry> entries() {
+        List<TimelineEntry> entries = new ArrayList<>(denials);
+        all.forEach(action -> entries.add(action.entry()));
+        return entries;
+    }
+}

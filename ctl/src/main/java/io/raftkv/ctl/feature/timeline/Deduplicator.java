@@ -1,0 +1,102 @@
+package io.raftkv.ctl.feature.timeline;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tells once what happened again and again. The longer a story is, the further apart its repeats may lie. */
+final class Deduplicator {
+    /** With the title and the notes, that fits on a screen. */
+    private static final int LINES_WANTED = 32;
+
+    private static final Duration PAUSE_MIN = Duration.ofMinutes(5);
+
+    /** Up to three are worth their own lines, unless they are routine. */
+    private static final int REPEATS_MIN = 4;
+
+    private Deduplicator() {}
+
+    /** @param size the number of digits of its amount: a large deletion is no repeat of many small ones */
+    private record DedupKey(String gist, TimelineSeverity weight, int size) {
+        static DedupKey of(TimelineEntry entry) {
+            boolean routine = entry.weight() == TimelineSeverity.ROUTINE;
+            return new DedupKey(
+                    entry.gist(),
+                    entry.weight(),
+                    routine ? 0 : Long.toString(entry.amount()).length());
+        }
+    }
+
+    /** @param entries in their order */
+    static List<TimelineEntry> fold(List<TimelineEntry> entries, Duration stretch) {
+        Duration pause = PAUSE_MIN;
+        List<TimelineEntry> folded = within(entries, pause);
+        while (folded.size() > LINES_WANTED && pause.compareTo(stretch) < 0) {
+            pause = pause.multipliedBy(2);
+            folded = within(entries, pause);
+        }
+        return folded;
+    }
+
+    private static List<TimelineEntry> within(List<TimelineEntry> entries, Duration pause) {
+        List<List<TimelineEntry>> groups = new ArrayList<>();
+        Map<DedupKey, List<TimelineEntry>> open = new HashMap<>();
+        for (TimelineEntry entry : entries) {
+            List<TimelineEntry> group = open.get(DedupKey.of(entry));
+            if (group == null || !repeats(group.get(group.size() - 1), entry, pause)) {
+                group = new ArrayList<>();
+                groups.add(group);
+                open.put(DedupKey.of(entry), group);
+            }
+            group.add(entry);
+        }
+        List<TimelineEntry> folded = new ArrayList<>();
+        for (List<TimelineEntry> group : groups) {
+            int least = group.get(0).weight() == TimelineSeverity.ROUTINE ? 2 : REPEATS_MIN;
+            folded.addAll(group.size() < least ? group : List.of(asOne(group)));
+        }
+        folded.sort(TimelineEntry.ORDER);
+        return folded;
+    }
+
+    /** What still goes on keeps its own line. */
+    private static boolean repeats(TimelineEntry earlier, TimelineEntry later, Duration pause) {
+        return earlier.until() != null
+                && later.until() != null
+                && (later.weight() == TimelineSeverity.ROUTINE
+                        || !later.time().isAfter(earlier.until().plus(pause)));
+    }
+
+    private static TimelineEntry asOne(List<TimelineEntry> group) {
+        TimelineEntry first = group.get(0);
+        TimelineEntry last = group.get(group.size() - 1);
+        Instant until = group.stream()
+                .map(TimelineEntry::until)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        long amount = group.stream().mapToLong(TimelineEntry::amount).sum();
+        String text = first.gist() + ", " + TimelineEntry.many(group.size(), "time");
+        if (amount > group.size()) {
+            text += " (" + TimelineEntry.many(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
+                    + " in total)";
+        } else if (first.weight() != TimelineSeverity.ROUTINE && !last.text().equals(last.gist())) {
+            text += "; most recent: " + last.text();
+        }
+        boolean oneNode = group.stream().map(TimelineEntry::node).distinct().count() == 1;
+        return new TimelineEntry(
+                first.time(),
+                until,
+                first.grain(),
+                first.kind(),
+                first.weight(),
+                oneNode ? first.node() : null,
+                text,
+                first.gist(),
+                amount,
+                group.size());
+    }
+}

@@ -1,0 +1,40 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.history.HistoryEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Who led when: the end of one leader and the election of the next are one change. */
+final class LeadershipHistory {
+    /** No election takes this long, so a longer time without a leader is a line of its own. */
+    static final Duration ELECTION_MAX = Duration.ofSeconds(30);
+
+    private LeadershipHistory() {}
+
+    static List<LeadershipChange> of(List<NodeEvent> events) {
+        List<LeadershipChange> changes = new ArrayList<>();
+        String leader = null;
+        NodeEvent end = null;
+        for (NodeEvent event : events) {
+            if (event.is(HistoryEvent.LEADER_WON)) {
+                changes.add(new LeadershipChange(leader, end, event));
+                leader = event.node();
+                end = null;
+            } else if (event.is(HistoryEvent.LEADER_LOST) && leader == null) {
+                leader = event.node();
+                end = event;
+            } else if (end == null && event.node().equals(leader) && ends(event)) {
+                end = event;
+            }
+        }
+        if (end != null && end.is(HistoryEvent.LEADER_LOST)) {
+            changes.add(new LeadershipChange(leader, end, null));
+        }
+        return changes;
+    }
+
+    private static boolean ends(NodeEvent event) {
+        return event.is(HistoryEvent.LEADER_LOST) || event.endsProcess();
+    }
+}

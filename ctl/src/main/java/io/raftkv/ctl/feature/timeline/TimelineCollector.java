@@ -1,0 +1,225 @@
+package io.raftkv.ctl.feature.timeline;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.access.AuditEntry;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.base.client.PrometheusClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.PrometheusEndpoint;
+import io.raftkv.ctl.base.journal.StoredOperation;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.OperationRunner;
+import io.raftkv.ctl.cli.PrometheusOptions;
+import io.raftkv.ctl.service.audit.AuditRow;
+import io.raftkv.ctl.service.audit.CommandAuditEntry;
+import io.raftkv.ctl.service.audit.NodeAuditLogReader;
+import io.raftkv.ctl.service.audit.UserAuditLog;
+import io.raftkv.ctl.service.history.AlertHistory;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.HistoryClient;
+import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.history.NodeHistoryQuery;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Asks everybody who knows something about a stretch of time. Who does not answer leaves a gap, and stops nothing. */
+final class TimelineCollector {
+    /** For who led, which version ran, and how many deletes are usual in an hour. */
+    private static final Duration HOURS_BEFORE = Duration.ofDays(31);
+
+    private static final Duration MINUTES_BEFORE = Duration.ofDays(1);
+
+    /** For operations that reach into the stretch, or out of it. */
+    private static final Duration ACTIONS_AROUND = Duration.ofHours(1);
+
+    private static final int REQUESTS_MAX = 20_000;
+
+    private final Invocation invocation;
+    private final ClusterStatus status;
+    private final TimeRange stretch;
+    private final Instant now;
+    private final List<TimelineGap> gaps = new ArrayList<>();
+
+    /** @param failure why its audit trail was not read; {@code null} if it was */
+    private record NodeData(NodeHistory hours, NodeHistory minutes, List<AuditEntry> trail, CtlException failure) {}
+
+    TimelineCollector(Invocation invocation, ClusterStatus status, TimeRange stretch, Instant now) {
+        this.invocation = invocation;
+        this.status = status;
+        this.stretch = stretch;
+        this.now = now;
+    }
+
+    /** Of {@link #ask}. */
+    List<TimelineGap> gaps() {
+        return gaps;
+    }
+
+    /** @throws CtlException if the nodes tell nothing because they do not accept the token */
+    TimelineSources ask(Optional<PrometheusEndpoint> prometheus) {
+        List<NodeData> told = Parallel.each(status.nodes(), this::ask);
+        if (told.stream().allMatch(each -> each.hours().missing().isPresent())) {
+            for (NodeData each : told) {
+                if (each.failure() != null && each.failure().exitCode() == ExitCode.ACCESS_DENIED) {
+                    throw each.failure();
+                }
+            }
+        }
+        told.forEach(this::noteGaps);
+        List<CommandAuditEntry> everywhere = commands();
+        List<StoredOperation> operations = operations(everywhere);
+        List<CommandAuditEntry> commands = everywhere.stream()
+                .filter(command -> isForThisCluster(command, operations))
+                .toList();
+        return new TimelineSources(
+                now,
+                told.stream().map(NodeData::hours).toList(),
+                told.stream().map(NodeData::minutes).toList(),
+                status.nodes().stream()
+                        .filter(node -> !node.isUp() || !node.answersLeader())
+                        .map(NodeStatus::id)
+                        .collect(Collectors.toSet()),
+                requests(told),
+                commands,
+                operations,
+                prometheus.map(this::alerts).orElse(List.of()));
+    }
+
+    private NodeData ask(NodeStatus node) {
+        HistoryClient recall = invocation.history(status, true);
+        // Until now, because it is part of the story when a node came back.
+        Instant end = now.plus(HistoryResolution.MINUTE.length());
+        NodeHistory hours = recall.of(
+                node,
+                new NodeHistoryQuery(HistoryResolution.HOUR, stretch.since().minus(HOURS_BEFORE), end));
+        NodeHistory minutes = hours.missing().isEmpty() && stretch.until().isAfter(TimelineSources.minutesSince(now))
+                ? recall.of(
+                        node,
+                        new NodeHistoryQuery(
+                                HistoryResolution.MINUTE, stretch.since().minus(MINUTES_BEFORE), end))
+                : NodeHistory.of(node.id(), List.of(), List.of());
+        try {
+            TimeRange there = new TimeRange(
+                    stretch.since().minus(ACTIONS_AROUND).plus(hours.clockAhead()),
+                    stretch.until().plus(ACTIONS_AROUND).plus(hours.clockAhead()));
+            List<AuditEntry> trail = NodeAuditLogReader.read(
+                    invocation::agentOf,
+                    invocation.timeout(),
+                    status,
+                    node,
+                    there.since(),
+                    there.until(),
+                    REQUESTS_MAX);
+            return new NodeData(hours, minutes, trail, null);
+        } catch (CtlException e) {
+            return new NodeData(hours, minutes, List.of(), e);
+        }
+    }
+
+    private void noteGaps(NodeData told) {
+        String node = told.hours().id();
+        told.hours()
+                .missing()
+                .or(told.minutes()::missing)
+                .ifPresent(why -> gaps.add(new TimelineGap(node, "history", why)));
+        if (told.failure() != null) {
+            gaps.add(new TimelineGap(
+                    node, "audit trail", told.failure().getMessage().replace(node + ": ", "")));
+        } else if (told.trail().size() == REQUESTS_MAX) {
+            gaps.add(new TimelineGap(
+                    node,
+                    "audit trail",
+                    "only the newest " + TimelineEntry.many(REQUESTS_MAX, "line")
+                            + " were read; specify a shorter period"));
+        }
+    }
+
+    private static List<TimelineRequest> requests(List<NodeData> told) {
+        Map<String, Duration> ahead = told.stream()
+                .map(NodeData::hours)
+                .collect(Collectors.toMap(NodeHistory::id, NodeHistory::clockAhead, (one, other) -> one));
+        return AuditRow.eachRequestOnce(
+                        told.stream().flatMap(each -> each.trail().stream()).toList())
+                .stream()
+                .map(entry -> new TimelineRequest(
+                        Instant.parse(entry.time()).minus(ahead.getOrDefault(entry.node(), Duration.ZERO)), entry))
+                .sorted(Comparator.comparing(TimelineRequest::time))
+                .toList();
+    }
+
+    private List<CommandAuditEntry> commands() {
+        try {
+            List<CommandAuditEntry> all = UserAuditLog.of(invocation.environment())
+                    .since(stretch.since().minus(ACTIONS_AROUND));
+            return AuditRow.eachCommandOnce(all);
+        } catch (IOException e) {
+            gaps.add(new TimelineGap(AuditRow.LOCAL, "audit trail", ErrorMessages.of(e)));
+            return List.of();
+        }
+    }
+
+    /** A command names its cluster when it ends. Of one that has not, its journal tells, or that there is no other. */
+    private boolean isForThisCluster(CommandAuditEntry command, List<StoredOperation> operations) {
+        if (command.exitCode() == null) {
+            return AdminActionIndex.journal(command, operations).isPresent()
+                    || invocation.contextStore().contexts().stream()
+                            .allMatch(other ->
+                                    other.name().equals(invocation.context().name()));
+        }
+        return command.cluster() != null && status.clusterId() != null
+                ? command.cluster().startsWith(status.clusterId())
+                : invocation.context().name().equals(command.context());
+    }
+
+    private List<StoredOperation> operations(List<CommandAuditEntry> commands) {
+        if (commands.stream().allMatch(command -> command.exitCode() != null)) {
+            return List.of();
+        }
+        Set<String> named = commands.stream()
+                .filter(command -> !command.argv().contains("op"))
+                .map(CommandAuditEntry::operation)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        try {
+            return OperationRunner.store(invocation.environment()).list().stream()
+                    .filter(stored -> !named.contains(stored.id()))
+                    .filter(stored -> stored.operation()
+                            .filter(known -> invocation
+                                    .context()
+                                    .name()
+                                    .equals(known.begun().context()))
+                            .isPresent())
+                    .toList();
+        } catch (IOException e) {
+            gaps.add(new TimelineGap(AuditRow.LOCAL, "operations", ErrorMessages.of(e)));
+            return List.of();
+        }
+    }
+
+    private List<FiredAlert> alerts(PrometheusEndpoint server) {
+        try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
+            return AlertHistory.of(client, invocation.context().name(), status, stretch);
+        } catch (CtlException | IOException e) {
+            if (e instanceof CtlException wrong && wrong.exitCode() == ExitCode.USAGE) {
+                throw wrong;
+            }
+            gaps.add(new TimelineGap(
+                    "prometheus", "alerts", e instanceof IOException file ? ErrorMessages.of(file) : e.getMessage()));
+            return List.of();
+        }
+    }
+}

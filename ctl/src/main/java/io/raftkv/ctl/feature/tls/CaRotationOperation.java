@@ -1,0 +1,152 @@
+package io.raftkv.ctl.feature.tls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.service.credentials.CertificateAuthority;
+import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * {@code tls renew --new-ca}: the nodes trust both CAs, get certificates of the new one, and forget the old one. Where clients
+ * have to be changed in between, the operation ends there and a second one does the rest, so that nothing is locked for days.
+ */
+public final class CaRotationOperation implements OperationKind {
+    static final String GO_ON = CertificateAuthority.ROTATE_COMMAND + " --clients-ready";
+
+    private final Invocation invocation;
+
+    public CaRotationOperation(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    private record RotationResult(String cluster, List<String> nodes, Path ca, boolean crossSigned) {}
+
+    @Override
+    public String name() {
+        return "change-ca";
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(operation.parameters(CaRotationParameters.class));
+    }
+
+    Procedure procedure(CaRotationParameters change) {
+        RollingUpdate rolling = change.rolling();
+        CaRotationSteps parts = new CaRotationSteps(invocation, change);
+        List<Step> steps = new ArrayList<>();
+        List<String> consequences = new ArrayList<>();
+        if (change.makes()) {
+            steps.add(parts.making());
+        }
+        rolling.ids().forEach(id -> steps.add(parts.trust(id)));
+        if (change.reach() != CaRotationStage.TRUST) {
+            rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
+            consequences.add(
+                    change.crossSigned()
+                            ? "clients that trust only the old CA keep working, because it cross-signs the new CA"
+                            : "clients without the new " + caFile() + " will reject the nodes' certificates");
+        }
+        if (change.reach() == CaRotationStage.END) {
+            NodeUpdate forgetting = parts.forgetting();
+            steps.addAll(rolling.steps(invocation.cluster(), forgetting));
+            steps.add(parts.ending());
+            consequences.addAll(rolling.consequences(forgetting));
+            if (change.clientCertificates()) {
+                consequences.add("clients with a certificate from the old CA will be rejected");
+            }
+        } else {
+            consequences.add("no node is restarted; the command stops after these steps with exit code 3, because "
+                    + needs(change));
+        }
+        return Procedure.ofContext(
+                name(),
+                "Rotate the CA of " + rolling.cluster(),
+                rolling.cluster(),
+                rolling.clusterId(),
+                change,
+                steps,
+                consequences);
+    }
+
+    private String needs(CaRotationParameters change) {
+        List<String> needs = new ArrayList<>();
+        if (!change.crossSigned()) {
+            needs.add(caFile() + ", which contains the old and the new CA");
+        }
+        if (change.clientCertificates()) {
+            needs.add("a certificate from the new CA (raftkvctl tls add --client NAME --out FILE)");
+        }
+        return "every client needs " + String.join(", and ", needs);
+    }
+
+    private Path caFile() {
+        return invocation.certificates().caFile();
+    }
+
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        CaRotationParameters change = Procedure.readParameters(parameters, CaRotationParameters.class);
+        return change.reach() == CaRotationStage.END ? change.rolling().lease() : OperationKind.super.lease(parameters);
+    }
+
+    @Override
+    public void requireWayBack(Operation operation) {
+        boolean ends = operation.parameters(CaRotationParameters.class).reach() == CaRotationStage.END;
+        if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "the old CA was already removed from all nodes; only this machine still needs to be updated",
+                    "raftkvctl op resume " + operation.id());
+        }
+    }
+
+    @Override
+    public List<String> lossOfAbort(Operation operation) {
+        return List.of("clients that trust only the new CA will reject a node whose old certificate is restored");
+    }
+
+    @Override
+    public void tidy(Operation ended) {
+        CaRotationParameters change = ended.parameters(CaRotationParameters.class);
+        CaRotationSteps parts = new CaRotationSteps(invocation, change);
+        change.rolling().ids().forEach(parts::dropWayBack);
+    }
+
+    /** @throws CtlException with exit code 3 if the clients' turn has come, also for whoever has resumed the operation */
+    @Override
+    public CommandReport report(Operation done) {
+        CaRotationParameters change = done.parameters(CaRotationParameters.class);
+        RollingUpdate rolling = change.rolling();
+        if (change.reach() != CaRotationStage.END) {
+            throw new CtlException(
+                    ExitCode.PARTIAL,
+                    "the nodes of " + rolling.cluster()
+                            + " trust the old and the new CA. Before the old CA is removed, " + needs(change),
+                    "after you have updated all clients, including this context: " + GO_ON);
+        }
+        CommandReport report = CommandReport.of(
+                        "AuthorityChanged",
+                        new RotationResult(rolling.cluster(), rolling.ids(), caFile(), change.crossSigned()))
+                .line("no node of ", rolling.cluster(), " trusts the old CA anymore")
+                .line("the new CA: ", caFile())
+                .line("copy that file to every client, context and Prometheus server that uses the old file");
+        if (change.crossSigned()) {
+            report.line("clients with the old file keep working until the old CA expires");
+        }
+        return report.line("anyone with the old CA's key can impersonate a node to clients that still trust the old CA")
+                .line("keep a new copy of ", caFile().getParent(), " in a safe place")
+                .name(caFile().toString());
+    }
+}

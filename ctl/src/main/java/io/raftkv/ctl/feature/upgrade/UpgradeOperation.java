@@ -1,0 +1,240 @@
+package io.raftkv.ctl.feature.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.AgentInstallation;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.cli.Invocation;
+import io.raftkv.ctl.cli.NodeArgument;
+import io.raftkv.ctl.service.rolling.NodeUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdate;
+import io.raftkv.ctl.service.rolling.RollingUpdateTarget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** {@code upgrade run} and {@code upgrade rollback}: other programs for the agents, one node after another. */
+public final class UpgradeOperation implements OperationKind {
+    static final String NAME = "upgrade";
+    private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
+    /** An unattended update of the whole host takes minutes. */
+    private static final Duration PACKAGES_MAX = Duration.ofMinutes(5);
+
+    private static final String CLOSING =
+            "rollback becomes impossible once a client uses a TTL or a session. Before that happens,"
+                    + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
+                    + " later backups";
+
+    private final Invocation invocation;
+
+    public UpgradeOperation(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    /** As stored in the journal. */
+    private record Parameters(
+            JsonNode nodes, List<BinaryReplacement> exchanges, String oneWay, Map<String, Integer> onRequest) {
+        Parameters {
+            onRequest = onRequest == null ? Map.of() : Map.copyOf(onRequest); // version 1.1 stored none
+            exchanges = List.copyOf(exchanges);
+        }
+
+        static Parameters of(JsonNode json) {
+            return Procedure.readParameters(json, Parameters.class);
+        }
+
+        Optional<String> closing() {
+            return onRequest.isEmpty() ? Optional.empty() : Optional.of(CLOSING);
+        }
+
+        RollingUpdate rolling() {
+            return RollingUpdate.of(nodes);
+        }
+
+        BinaryReplacement of(String node) {
+            return exchanges.stream()
+                    .filter(each -> each.node().equals(node))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** @param wayBack what will close it; {@code null} if no client can */
+    private record UpgradeResult(
+            String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
+
+    Procedure procedure(RollingUpdate rolling, UpgradePreflightResult findings) {
+        Parameters parameters = new Parameters(
+                rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null), findings.onRequest());
+        return procedure(parameters, findings.exceptions());
+    }
+
+    /** @param exceptions for whoever is asked to confirm it */
+    private Procedure procedure(Parameters parameters, List<String> exceptions) {
+        RollingUpdate rolling = parameters.rolling();
+        NodeUpdate edit = new InstallBinary(parameters);
+        List<String> consequences = new ArrayList<>(rolling.consequences(edit));
+        consequences.addAll(exceptions);
+        if (parameters.oneWay() == null) {
+            consequences.add("the configuration is not changed; to roll back: raftkvctl upgrade rollback");
+        } else {
+            consequences.add(parameters.oneWay());
+        }
+        parameters.closing().ifPresent(consequences::add);
+        return new Procedure(
+                NAME,
+                title(rolling, parameters.exchanges().get(0)),
+                "context " + rolling.cluster(),
+                Optional.of(rolling.clusterId()),
+                Json.mapper().valueToTree(parameters),
+                rolling.steps(invocation.cluster(), edit),
+                consequences);
+    }
+
+    private static String title(RollingUpdate rolling, BinaryReplacement first) {
+        return "Change " + String.join(", ", rolling.ids()) + " of " + rolling.cluster() + " to raftkv-agent "
+                + first.version() + (first.running() == null ? "" : " (from " + first.running() + ")");
+    }
+
+    @Override
+    public Procedure rebuild(Operation operation) {
+        return procedure(Parameters.of(operation.begun().parameters()), List.of());
+    }
+
+    @Override
+    public LeasePolicy lease(JsonNode parameters) {
+        return Parameters.of(parameters).rolling().lease();
+    }
+
+    /** Once all nodes have the new program and the lease has run out, a client can close the way of an unfinished upgrade. */
+    @Override
+    public void requireWayBack(Operation operation) {
+        Parameters parameters = Parameters.of(operation.begun().parameters());
+        if (parameters.onRequest().isEmpty()) {
+            return;
+        }
+        for (NodeStatus node : invocation.survey().take().nodes()) {
+            if (node.isUp()) {
+                UpgradePreflight.requireUnused(
+                        node.id(),
+                        invocation.client().at(node.http()).version(),
+                        (format, version) ->
+                                !version.equals(parameters.onRequest().get(format)),
+                        "the previous version");
+            }
+        }
+    }
+
+    @Override
+    public void tidy(Operation ended) {
+        Parameters.of(ended.begun().parameters())
+                .exchanges()
+                .forEach(each -> software(each.node()).tidy());
+    }
+
+    @Override
+    public CommandReport report(Operation done) {
+        Parameters parameters = Parameters.of(done.begun().parameters());
+        RollingUpdate rolling = parameters.rolling();
+        BinaryReplacement first = parameters.exchanges().get(0);
+        long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
+        CommandReport report = CommandReport.of(
+                        "Upgraded",
+                        new UpgradeResult(
+                                rolling.cluster(),
+                                rolling.ids(),
+                                first.version(),
+                                first.revision(),
+                                millis,
+                                parameters.closing().orElse(null)))
+                .line(
+                        String.join(", ", rolling.ids()),
+                        " of ",
+                        rolling.cluster(),
+                        " run raftkv-agent " + first.version() + " (" + first.revision() + ")  ",
+                        HumanDuration.of(Duration.ofMillis(millis)))
+                .names(rolling.ids());
+        parameters.closing().ifPresent(words -> report.sentence(0, words));
+        return report;
+    }
+
+    private AgentInstallation software(String node) {
+        return invocation.hosts().service(entry(invocation, node)).software();
+    }
+
+    static NodeEntry entry(Invocation invocation, String node) {
+        return NodeArgument.entry(invocation.context(), node);
+    }
+
+    /** The programs of all nodes, each exchanged for the one that was planned. */
+    private final class InstallBinary implements NodeUpdate {
+        private final Parameters parameters;
+
+        InstallBinary(Parameters parameters) {
+            this.parameters = parameters;
+        }
+
+        @Override
+        public String words(RollingUpdateTarget node) {
+            return "install raftkv-agent " + parameters.exchanges().get(0).version();
+        }
+
+        @Override
+        public boolean isMade(String node) {
+            return software(node).has(parameters.of(node).to());
+        }
+
+        @Override
+        public void prepare(String node) {
+            software(node).awaitTurn(parameters.of(node).to(), PACKAGES_MAX);
+        }
+
+        @Override
+        public void make(String node) {
+            software(node).install(parameters.of(node).to(), INSTALL_MAX);
+        }
+
+        @Override
+        public boolean isTakenBack(String node) {
+            return software(node).has(parameters.of(node).from());
+        }
+
+        @Override
+        public void takeBack(String node) {
+            software(node).install(parameters.of(node).from(), INSTALL_MAX);
+        }
+
+        /** The service may start another program than the one that was installed: its unit says which. */
+        @Override
+        public void require(String node) {
+            BinaryReplacement exchange = parameters.of(node);
+            VersionResponse runs =
+                    invocation.client().at(entry(invocation, node).http()).version();
+            if (!runs.version().equals(exchange.version()) || !runs.revision().equals(exchange.revision())) {
+                throw new CtlException(
+                        ExitCode.FAILURE,
+                        node + " runs raftkv-agent " + runs.version() + " (" + runs.revision()
+                                + ") instead of the installed " + exchange.version() + " (" + exchange.revision()
+                                + ")",
+                        "run systemctl cat raftkv on its host to see which binary the service starts");
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.raftkv.ctl.service.config;
+
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.api.node.ReportedSetting;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Keys × nodes, and a file among them. */
+public final class ConfigComparison {
+    public static final String FILE = "FILE";
+    private static final String DEFAULT = "default";
+
+    private final Map<String, Map<String, ComparedSettingValue>> columns = new LinkedHashMap<>();
+    private final Set<String> keys = new LinkedHashSet<>();
+    private final Set<String> perNode = new LinkedHashSet<>();
+    private final Set<String> notKnown = new LinkedHashSet<>();
+
+    public void addNode(String node, ConfigResponse config) {
+        Map<String, ComparedSettingValue> column = new LinkedHashMap<>();
+        for (ReportedSetting setting : config.settings()) {
+            add(column, setting.key(), setting.perNode(), value(setting));
+        }
+        columns.put(node, column);
+    }
+
+    public void addFile(ConfigFile file) {
+        Map<String, ComparedSettingValue> column = new LinkedHashMap<>();
+        for (EffectiveSetting setting : file.settings()) {
+            add(column, setting.key(), setting.perNode(), value(setting));
+        }
+        notKnown.addAll(file.notKnown());
+        columns.put(FILE, column);
+    }
+
+    private void add(
+            Map<String, ComparedSettingValue> column, String key, boolean isPerNode, ComparedSettingValue value) {
+        keys.add(key);
+        if (isPerNode) {
+            perNode.add(key);
+        }
+        column.put(key, value);
+    }
+
+    /** In the order of the agent's documentation. A key that an older agent does not know is a difference, too. */
+    public List<SettingDifference> differences() {
+        List<SettingDifference> found = new ArrayList<>();
+        for (String key : keys) {
+            Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
+            columns.forEach((column, values) -> row.put(column, values.get(key)));
+            if (!isSame(key, new ArrayList<>(row.values()))) {
+                found.add(new SettingDifference(key, perNode.contains(key), row));
+            }
+        }
+        return found;
+    }
+
+    /** @param values {@code null} where an agent does not know the key */
+    private boolean isSame(String key, List<ComparedSettingValue> values) {
+        boolean fromFile = columns.containsKey(FILE);
+        if (fromFile && notKnown.contains(key)) {
+            return true;
+        }
+        ComparedSettingValue first = values.get(0);
+        return values.stream()
+                .allMatch(value -> fromFile && isLeftAlone(first, value)
+                        || (first == null) == (value == null) && Objects.equals(text(first), text(value)));
+    }
+
+    /** Not in the file, and neither set on the node; an older agent does not even know it. */
+    private static boolean isLeftAlone(ComparedSettingValue inFile, ComparedSettingValue onNode) {
+        return onNode == null ? DEFAULT.equals(inFile.source()) : bothDefault(inFile, onNode);
+    }
+
+    /** A default that depends on the machine is no difference between a file without the key and a node. */
+    private static boolean bothDefault(ComparedSettingValue one, ComparedSettingValue other) {
+        return one != null && other != null && DEFAULT.equals(one.source()) && DEFAULT.equals(other.source());
+    }
+
+    /** What a restart would change on one node, because the file on its host has changed since it was started. */
+    public static List<SettingDifference> pending(String node, ConfigResponse running, ConfigFile onHost) {
+        List<SettingDifference> found = new ArrayList<>();
+        Map<String, EffectiveSetting> written = new LinkedHashMap<>();
+        onHost.settings().forEach(setting -> written.put(setting.key(), setting));
+        for (ReportedSetting setting : running.settings()) {
+            EffectiveSetting inFile = written.get(setting.key());
+            boolean overridden =
+                    setting.source().equals("environment") || setting.source().equals("flag");
+            if (inFile == null || overridden || onHost.notKnown().contains(setting.key())) {
+                continue;
+            }
+            ComparedSettingValue now = value(setting);
+            ComparedSettingValue then = value(inFile);
+            if (!bothDefault(now, then) && !Objects.equals(now.value(), then.value())) {
+                Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
+                row.put(node, now);
+                row.put(FILE, then);
+                found.add(new SettingDifference(setting.key(), setting.perNode(), row));
+            }
+        }
+        return found;
+    }
+
+    private static String text(ComparedSettingValue value) {
+        return value == null ? null : value.value();
+    }
+
+    private static ComparedSettingValue value(ReportedSetting setting) {
+        return new ComparedSettingValue(setting.value(), setting.source(), setting.origin());
+    }
+
+    private static ComparedSettingValue value(EffectiveSetting setting) {
+        return new ComparedSettingValue(
+                setting.value().orElse(null), setting.source().name().toLowerCase(Locale.ROOT), setting.origin());
+    }
+}

@@ -1,0 +1,128 @@
+package io.raftkv.ctl.service.config;
+
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.config.EffectiveSetting;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.service.config.NodeStartupConfig.NextStartSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A node and what it will be told at its next start, as far as that can be found out from here.
+ *
+ * @param file where most of it stands
+ */
+public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings next) {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final String PACKAGED_FILE = "/etc/raftkv/config.yaml";
+    private static final String JOIN_PATH = "/cluster/join";
+
+    public static NodeStartupConfig of(AgentClient client, Hosts hosts, Output output, NodeEntry node) {
+        Optional<ConfigResponse> running = running(client, node);
+        String file = running.map(ConfigResponse::file).orElseGet(() -> usualFile(hosts, node));
+        NextStartSettings next =
+                new NextStartSettings(running, file == null ? Optional.empty() : onHost(hosts, output, node, file));
+        return new NodeStartupConfig(node, file == null ? "its configuration" : file, next);
+    }
+
+    private static Optional<ConfigResponse> running(AgentClient client, NodeEntry node) {
+        try {
+            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
+        } catch (CtlException downOrNotForThisUser) {
+            return Optional.empty();
+        }
+    }
+
+    private static String usualFile(Hosts hosts, NodeEntry node) {
+        return hosts.isPlayground(node)
+                ? node.dataDirectory().resolveSibling("config.yaml").toString()
+                : PACKAGED_FILE;
+    }
+
+    /** @return empty when it cannot be read: then the node itself will say what it lacks */
+    private static Optional<ConfigFile> onHost(Hosts hosts, Output output, NodeEntry node, String file) {
+        try {
+            return Optional.of(new RemoteFile(hosts.host(node), file).settings());
+        } catch (CtlException notReadable) {
+            output.warn("the configuration of " + node.id() + " was not checked: " + notReadable.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    public Optional<Boolean> isTrue(String key) {
+        return next.value(key).map(Boolean::valueOf);
+    }
+
+    /** Whom it would ask for admission. */
+    public NodeJoinSettings joiner() {
+        List<String> asks =
+                next.value("raft.join_addr").map(NodeStartupConfig::urls).orElse(null);
+        return new NodeJoinSettings(node.id(), url(node), asks, file);
+    }
+
+    /** As {@link NodeJoinSettings} compares them. */
+    public static String url(NodeEntry node) {
+        return Endpoint.parse(node.http()).toString();
+    }
+
+    /** The configuration takes a list, and each member in three forms. */
+    private static List<String> urls(String value) {
+        return Stream.of(value.split("[\\s,]+"))
+                .filter(url -> !url.isBlank())
+                .map(NodeStartupConfig::baseUrl)
+                .toList();
+    }
+
+    private static String baseUrl(String text) {
+        String base = text.endsWith(JOIN_PATH) ? text.substring(0, text.length() - JOIN_PATH.length()) : text;
+        try {
+            return Endpoint.parse(base).toString();
+        } catch (CtlException noEndpoint) {
+            return text;
+        }
+    }
+
+    /**
+     * What a node will be told at its next start: the file on its host as it stands now, and over it what it is told by
+     * environment and command line, which a restart repeats.
+     */
+    public static final class NextStartSettings {
+        private static final Set<String> OVER_THE_FILE = Set.of("environment", "flag");
+
+        private final Map<String, Optional<String>> values = new HashMap<>();
+
+        /**
+         * @param running what is in force now; empty when the node is down
+         * @param onHost empty when it could not be read: then what is in force counts
+         */
+        public NextStartSettings(Optional<ConfigResponse> running, Optional<ConfigFile> onHost) {
+            running.ifPresent(config -> config.settings().stream()
+                    .filter(setting -> onHost.isEmpty() || OVER_THE_FILE.contains(setting.source()))
+                    .forEach(setting -> values.put(setting.key(), Optional.ofNullable(setting.value()))));
+            onHost.ifPresent(file -> file.settings().stream()
+                    .filter(setting -> !file.notKnown().contains(setting.key()))
+                    .forEach(this::addWritten));
+        }
+
+        private void addWritten(EffectiveSetting setting) {
+            values.putIfAbsent(setting.key(), setting.value());
+        }
+
+        /** @return empty when it is not known; a key without a value counts as an empty text */
+        public Optional<String> value(String key) {
+            return Optional.ofNullable(values.get(key)).map(value -> value.orElse(""));
+        }
+    }
+}

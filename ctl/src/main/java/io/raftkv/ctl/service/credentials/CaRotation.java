@@ -1,0 +1,157 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.disk.LocalDisk;
+import io.raftkv.tls.IssuedCertificate;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One CA taking the place of another, in the directory of a context. The first certificate of {@code ca.pem} decides which one
+ * signs, so the process may end anywhere. No key is deleted: one that gives way goes to {@code retired/}.
+ */
+public record CaRotation(Path directory) {
+    /** The CAs that are being replaced. It exists until no node trusts them. */
+    private static final String FORMER = "former.pem";
+
+    private static final String NEXT_KEY = "ca.key.next";
+    private static final String RETIRED = "retired";
+    private static final int NAME_DIGITS = 16;
+
+    /** @return the CAs that are being replaced; empty if no change is under way */
+    public List<X509Certificate> former() throws IOException {
+        List<X509Certificate> listed = listed(FORMER);
+        return listed.isEmpty() || current().filter(listed::contains).isPresent() ? List.of() : listed;
+    }
+
+    /** Whom nodes may trust because of this directory, as far as its files can still be read. */
+    public List<X509Certificate> known() {
+        return Stream.concat(current().stream(), legible(FORMER).stream())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * From now on {@code next} signs, and {@code ca.pem} has both.
+     *
+     * @param cross the certificate of {@code next}, signed by the one before
+     */
+    public void begin(IssuedCertificate next, List<X509Certificate> former, Optional<X509Certificate> cross)
+            throws IOException {
+        publish(FORMER, former);
+        if (cross.isPresent()) {
+            publish(CertificateAuthority.CROSS, joined(List.of(cross.get()), listed(CertificateAuthority.CROSS)));
+        }
+        install(next, joined(former, legible(CertificateAuthority.CERTIFICATE)));
+    }
+
+    /** The one before signs again. */
+    public void takeBack() throws IOException {
+        for (X509Certificate before : former()) {
+            List<X509Certificate> others = listed(CertificateAuthority.CERTIFICATE);
+            install(
+                    new IssuedCertificate(before, PemFiles.privateKey(retired(before))),
+                    others.subList(1, others.size()));
+        }
+        delete(FORMER);
+    }
+
+    /** Leaves those that were replaced out of {@code ca.pem}. */
+    public void end() throws IOException {
+        List<X509Certificate> kept = new ArrayList<>(listed(CertificateAuthority.CERTIFICATE));
+        kept.removeAll(former());
+        publish(CertificateAuthority.CERTIFICATE, kept);
+        delete(FORMER);
+    }
+
+    /** Puts the key in place, if a process ended after it had written the certificate. */
+    void settle() throws IOException {
+        Path next = directory.resolve(NEXT_KEY);
+        Optional<X509Certificate> own = current();
+        if (Files.exists(next) && own.isPresent() && PemFiles.isPair(own.get(), PemFiles.privateKey(next))) {
+            Files.move(next, directory.resolve(CertificateAuthority.KEY), StandardCopyOption.ATOMIC_MOVE);
+            new LocalDisk().syncDirectory(directory);
+        }
+    }
+
+    private void install(IssuedCertificate own, List<X509Certificate> others) throws IOException {
+        settle();
+        retire();
+        CertificateAuthority.write(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
+        publish(CertificateAuthority.CERTIFICATE, joined(List.of(own.certificate()), others));
+        settle();
+    }
+
+    /** Also a key that does not fit, or cannot be read: somebody may be able to mend it. */
+    private void retire() throws IOException {
+        Path key = directory.resolve(CertificateAuthority.KEY);
+        if (!Files.exists(key)) {
+            return;
+        }
+        Files.createDirectories(
+                directory.resolve(RETIRED),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        new LocalDisk().syncDirectory(directory);
+        Optional<IssuedCertificate> whole = current().flatMap(own -> paired(own, key));
+        if (whole.isPresent()) {
+            CertificateAuthority.write(
+                    retired(whole.get().certificate()), whole.get().pem());
+        } else {
+            Path aside = Files.createTempFile(directory.resolve(RETIRED), "unusable-", ".key");
+            Files.move(key, aside, StandardCopyOption.ATOMIC_MOVE);
+            new LocalDisk().syncDirectory(aside.getParent());
+        }
+    }
+
+    private static Optional<IssuedCertificate> paired(X509Certificate certificate, Path key) {
+        try {
+            return Optional.of(new IssuedCertificate(certificate, PemFiles.privateKey(key)))
+                    .filter(both -> PemFiles.isPair(certificate, both.key()));
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private Path retired(X509Certificate authority) {
+        return directory
+                .resolve(RETIRED)
+                .resolve(PemFiles.fingerprint(authority).substring(0, NAME_DIGITS) + ".pem");
+    }
+
+    private Optional<X509Certificate> current() {
+        return legible(CertificateAuthority.CERTIFICATE).stream().findFirst();
+    }
+
+    private List<X509Certificate> legible(String name) {
+        try {
+            return listed(name);
+        } catch (IOException damaged) {
+            return List.of();
+        }
+    }
+
+    private List<X509Certificate> listed(String name) throws IOException {
+        return CertificateAuthority.certificatesIfAny(directory.resolve(name));
+    }
+
+    private static List<X509Certificate> joined(List<X509Certificate> first, List<X509Certificate> then) {
+        return Stream.concat(first.stream(), then.stream()).distinct().toList();
+    }
+
+    private void publish(String name, List<X509Certificate> certificates) throws IOException {
+        CertificateAuthority.publish(directory.resolve(name), certificates);
+    }
+
+    private void delete(String name) throws IOException {
+        Files.deleteIfExists(directory.resolve(name));
+        new LocalDisk().syncDirectory(directory);
+    }
+}

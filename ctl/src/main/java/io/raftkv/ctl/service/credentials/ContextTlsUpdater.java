@@ -1,0 +1,174 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ConfigFile;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.RequestSender;
+import io.raftkv.ctl.base.context.ClientTlsFiles;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.context.StagedSecretFile;
+import io.raftkv.ctl.base.host.Host;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.RemoteFile;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Makes a stored context follow its cluster to https and back. Whom to trust, it learns over ssh, never over HTTP. */
+public final class ContextTlsUpdater {
+    private final SelectedContext selected;
+    private final Hosts hosts;
+    private final Output output;
+    private final Supplier<Duration> timeout;
+
+    public ContextTlsUpdater(SelectedContext selected, Hosts hosts, Output output, Supplier<Duration> timeout) {
+        this.selected = selected;
+        this.hosts = hosts;
+        this.output = output;
+        this.timeout = timeout;
+    }
+
+    /** Does nothing if that node has no TLS, or the context reaches it with TLS already. */
+    public void follow(NodeEntry node) throws IOException {
+        Context now = selected.current();
+        boolean secure = Endpoint.parse(node.http()).secure();
+        if (secure
+                && failure(now, node.http()).filter(RequestSender::isMistrust).isEmpty()) {
+            return;
+        }
+        Host host = hosts.host(node);
+        Path home = hosts.service(node).settingsDirectory();
+        RemoteFile file = new RemoteFile(host, home.resolve("config.yaml").toString());
+        ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+        if (!settings.value("tls.enabled").equals(Optional.of("true"))) {
+            return;
+        }
+        Optional<String> trusted = settings.value("tls.ca");
+        Optional<Path> ca = trusted.isEmpty()
+                ? now.tls().ca()
+                : Optional.of(authorities(
+                        new RemoteFile(host, home.resolve(trusted.get()).toString())));
+        Context trying = now.withTls(
+                new ClientTlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
+        Context stored = selected.stored();
+        List<NodeEntry> nodes = stored.nodes().stream()
+                .map(each -> each.at(address(trying, each)))
+                .toList();
+        List<String> endpoints = stored.endpoints().stream()
+                .flatMap(url -> endpoint(trying, url, stored.nodes(), nodes).stream())
+                .toList();
+        save(stored.withTls(trying.tls())
+                .withNodes(nodes)
+                .withEndpoints(
+                        endpoints.isEmpty()
+                                ? nodes.stream().map(NodeEntry::http).toList()
+                                : endpoints));
+        output.say("context " + now.name() + " now uses HTTPS"
+                + ca.map(path -> ", and trusts " + path).orElse(""));
+    }
+
+    /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
+    private Path authorities(RemoteFile ofNode) throws IOException {
+        List<X509Certificate> trusted = PemFiles.certificates(Path.of(ofNode.path()), ofNode.bytes());
+        Path own = new ClusterCertificates(
+                        selected::store, hosts, output, selected.current().name())
+                .caFile();
+        if (Files.exists(own) && !Collections.disjoint(PemFiles.certificates(own), trusted)) {
+            return own;
+        }
+        Path copy = selected.store()
+                .writable()
+                .path()
+                .toAbsolutePath()
+                .resolveSibling("trusted")
+                .resolve(selected.current().name() + ".pem");
+        Files.createDirectories(copy.getParent());
+        String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
+        try (StagedSecretFile next = StagedSecretFile.prepare(copy, text.strip())) {
+            next.putInPlace();
+        }
+        return copy;
+    }
+
+    /** A node that has no TLS yet keeps its address; one that is down has it when it comes back. */
+    private String address(Context trying, NodeEntry node) {
+        String secure = withScheme(node.http(), true);
+        Optional<CtlException> failure = failure(trying, secure);
+        if (failure.filter(RequestSender::isMistrust).isPresent()) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " is unreachable over TLS: " + failure.get().getMessage(),
+                    "raftkvctl tls add " + node.id() + " --name "
+                            + Endpoint.parse(secure).host(),
+                    failure.get());
+        }
+        return failure.isPresent() && failure(trying, node.http()).isEmpty() ? node.http() : secure;
+    }
+
+    /** That of a load balancer is given up if it cannot do TLS: the token must not go through it. */
+    private Optional<String> endpoint(Context trying, String url, List<NodeEntry> before, List<NodeEntry> after) {
+        for (int i = 0; i < before.size(); i++) {
+            if (Endpoint.parse(before.get(i).http()).equals(Endpoint.parse(url))) {
+                return Optional.of(after.get(i).http());
+            }
+        }
+        String secure = withScheme(url, true);
+        Optional<CtlException> failure = failure(trying, secure);
+        failure.ifPresent(why -> output.warn(url
+                + " was removed from the context's endpoints because it does not work with TLS: " + why.getMessage()));
+        return failure.isPresent() ? Optional.empty() : Optional.of(secure);
+    }
+
+    private Optional<CtlException> failure(Context context, String url) {
+        try (AgentClient agent = AgentClient.of(context.withEndpoints(List.of(url)), Optional.empty(), timeout.get())) {
+            agent.health();
+            return Optional.empty();
+        } catch (CtlException e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** Back to http, and without the token, which would cross the network unencrypted. Its file stays. */
+    public void giveUp() {
+        Context stored = selected.stored();
+        UnaryOperator<String> plain = url -> withScheme(url, false);
+        Context open = new Context(
+                stored.name(),
+                stored.isProtected(),
+                stored.clusterId(),
+                stored.endpoints().stream().map(plain).toList(),
+                Optional.empty(),
+                ClientTlsFiles.NONE,
+                stored.nodes().stream()
+                        .map(node -> node.at(plain.apply(node.http())))
+                        .toList(),
+                stored.prometheus());
+        if (!open.equals(stored)) {
+            save(open);
+            output.say("context " + open.name() + " now uses HTTP without a token");
+        }
+    }
+
+    private void save(Context context) {
+        selected.store().writable().with(context).save();
+        selected.reload();
+    }
+
+    private static String withScheme(String url, boolean secure) {
+        Endpoint now = Endpoint.parse(url);
+        return now.secure() == secure ? url : new Endpoint(secure, now.host(), now.port()).toString();
+    }
+}

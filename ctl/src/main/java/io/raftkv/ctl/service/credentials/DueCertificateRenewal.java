@@ -1,0 +1,105 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.context.ContextStore;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.journal.Plan;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The nodes whose certificate is from the context's CA and has less than a third of its life left. Commands that are run now
+ * and then renew them on the way, and nothing here makes such a command fail.
+ */
+public final class DueCertificateRenewal {
+    private final ClusterCertificates certificates;
+    private final Output output;
+    private final List<NodeEntry> nodes;
+
+    private DueCertificateRenewal(ClusterCertificates certificates, Output output, List<NodeEntry> nodes) {
+        this.certificates = certificates;
+        this.output = output;
+        this.nodes = nodes;
+    }
+
+    /** Without a CA on this machine, no host is asked. One that cannot be asked is left out. */
+    public static DueCertificateRenewal of(Supplier<ContextStore> store, Hosts hosts, Output output, Context context) {
+        ClusterCertificates certificates = new ClusterCertificates(store, hosts, output, context.name());
+        if (!certificates.hasAuthority()) {
+            return new DueCertificateRenewal(certificates, output, List.of());
+        }
+        try {
+            CertificateAuthority authority = certificates.authority();
+            List<Optional<NodeEntry>> due = Parallel.each(
+                    context.nodes(), node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
+            return new DueCertificateRenewal(
+                    certificates, output, due.stream().flatMap(Optional::stream).toList());
+        } catch (CtlException e) {
+            output.warn("no certificate can be renewed: " + e.getMessage());
+            return new DueCertificateRenewal(certificates, output, List.of());
+        }
+    }
+
+    private static boolean isDue(Hosts hosts, CertificateAuthority authority, NodeEntry node) {
+        try {
+            return new TlsDirectory(hosts, node)
+                    .own()
+                    .filter(own -> authority.hasSigned(own) && authority.wouldProlong(own, Instant.now()))
+                    .isPresent();
+        } catch (CtlException | UncheckedIOException outOfReach) {
+            return false;
+        }
+    }
+
+    /** A command that shows its own plan, and asks. */
+    @FunctionalInterface
+    public interface Change {
+        ExitCode carryOut() throws IOException;
+    }
+
+    /** Says above that plan what is due, and renews it once the change was made. */
+    public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
+        words().ifPresent(output::say);
+        ExitCode code = change.carryOut();
+        if (!dryRun) {
+            renew();
+        }
+        return code;
+    }
+
+    private Optional<String> words() {
+        List<String> ids = nodes.stream().map(NodeEntry::id).toList();
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the certificates of " + String.join(", ", ids)
+                        + " are renewed too: less than a third of their validity period is left");
+    }
+
+    public Plan addedTo(Plan plan) {
+        List<String> consequences = new ArrayList<>(plan.consequences());
+        words().ifPresent(consequences::add);
+        return new Plan(plan.title(), plan.steps(), consequences);
+    }
+
+    public void renew() {
+        for (NodeEntry node : nodes) {
+            try {
+                certificates.give(node, List.of());
+                output.done(node.id() + " has a new certificate");
+            } catch (CtlException | UncheckedIOException e) {
+                output.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()
+                        + ". Try again: raftkvctl tls renew " + node.id());
+            }
+        }
+    }
+}

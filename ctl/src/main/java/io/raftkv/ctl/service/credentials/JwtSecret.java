@@ -1,0 +1,98 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.config.ValueParsers;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.context.NodeEntry;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.ServiceEnvFile;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CtlException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The secret that signs JWTs, and from which the token of the members is derived. It is kept only on the hosts. It begins with
+ * its number, as in {@code v2_}: so the files themselves tell which of two is the new one.
+ */
+public final class JwtSecret {
+    private static final Pattern NUMBERED = Pattern.compile("v([1-9][0-9]{0,8})_[0-9a-f]{64}");
+    private static final int RANDOM_BYTES = 32;
+
+    private JwtSecret() {}
+
+    public static String random(int number) {
+        byte[] bytes = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return "v" + number + "_" + HexFormat.of().formatHex(bytes);
+    }
+
+    /** @return 0 for one that was made by hand */
+    public static int number(String secret) {
+        Matcher numbered = NUMBERED.matcher(ValueParsers.bare(secret));
+        return numbered.matches() ? Integer.parseInt(numbered.group(1)) : 0;
+    }
+
+    /** The step that gives these nodes the same secret: the one that some of them have already, or else a new one. */
+    public static Step forAll(Hosts hosts, List<NodeEntry> nodes) {
+        return new DistributeSecret(hosts, nodes);
+    }
+
+    private record DistributeSecret(Hosts hosts, List<NodeEntry> nodes) implements Step {
+        @Override
+        public String name() {
+            return "give all nodes the same secret, in raftkv.env";
+        }
+
+        private List<Optional<String>> found() {
+            return Parallel.each(nodes, node -> new ServiceEnvFile(hosts, node).value(ServiceEnvFile.SECRET));
+        }
+
+        private static long kinds(List<Optional<String>> found) {
+            return found.stream()
+                    .flatMap(Optional::stream)
+                    .map(ValueParsers::bare)
+                    .distinct()
+                    .count();
+        }
+
+        @Override
+        public boolean isProven() {
+            List<Optional<String>> found = found();
+            return found.stream().allMatch(Optional::isPresent) && kinds(found) == 1;
+        }
+
+        @Override
+        public void requireReady() {
+            if (kinds(found()) > 1) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        "the hosts have different values of " + ServiceEnvFile.SECRET + " in raftkv.env",
+                        "remove that line from the files that have the wrong value, or from all files");
+            }
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            List<Optional<String>> found = found();
+            String secret = found.stream().flatMap(Optional::stream).findFirst().orElseGet(() -> random(1));
+            for (int i = 0; i < nodes.size(); i++) {
+                if (found.get(i).isEmpty()) {
+                    new ServiceEnvFile(hosts, nodes.get(i)).set(ServiceEnvFile.SECRET, secret);
+                }
+            }
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            return UndoResult.undone(
+                    "the JWT secret stays on the hosts for the next attempt; it does not lock out any client");
+        }
+    }
+}

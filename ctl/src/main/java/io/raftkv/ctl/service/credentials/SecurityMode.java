@@ -1,0 +1,132 @@
+package io.raftkv.ctl.service.credentials;
+
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.service.config.ConfigEdit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * How far one node is closed, as its configuration says. The three parts move by themselves, and each in one direction only: so
+ * what a node refuses today, it refuses all the way.
+ *
+ * @param http TLS of the HTTP port
+ * @param raft TLS of the Raft port; {@code null} for a node without one
+ * @param tokens never {@link SecurityStage#ABLE}: a node that knows tokens also sends its own
+ */
+public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage tokens) {
+    public static final SecurityMode OPEN =
+            new SecurityMode(SecurityStage.OPEN, SecurityStage.OPEN, SecurityStage.OPEN);
+    public static final SecurityMode CLOSED =
+            new SecurityMode(SecurityStage.CLOSED, SecurityStage.CLOSED, SecurityStage.CLOSED);
+
+    public static final String ANONYMOUS = "auth.anonymous";
+    private static final String AUTH = "auth.enabled";
+    private static final String HTTP = "tls.";
+    private static final String RAFT = "raft.tls.";
+
+    public SecurityMode {
+        tokens = tokens == SecurityStage.ABLE ? SecurityStage.CHANGING : tokens;
+    }
+
+    public static SecurityMode of(ConfigResponse config) {
+        SecurityStage tokens = SecurityStage.OPEN;
+        if (is(config, AUTH, "true")) {
+            tokens = is(config, ANONYMOUS, "admin") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
+        }
+        return new SecurityMode(
+                port(config, HTTP), is(config, "raft.enabled", "true") ? port(config, RAFT) : null, tokens);
+    }
+
+    private static SecurityStage port(ConfigResponse config, String section) {
+        if (!is(config, section + "enabled", "true")) {
+            return SecurityStage.OPEN;
+        }
+        if (is(config, section + "plain", "used")) {
+            return SecurityStage.ABLE;
+        }
+        return is(config, section + "plain", "accepted") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
+    }
+
+    private static boolean is(ConfigResponse config, String key, String value) {
+        return config.value(key).equals(Optional.of(value));
+    }
+
+    /** @param withTls whether the ports move too */
+    public SecurityMode closedTo(SecurityStage stage, boolean withTls) {
+        return moved(port -> withTls ? port.atLeast(stage) : port, tokens.atLeast(stage));
+    }
+
+    public SecurityMode openedTo(SecurityStage stage) {
+        return moved(port -> port.atMost(stage), tokens.atMost(stage));
+    }
+
+    private SecurityMode moved(UnaryOperator<SecurityStage> port, SecurityStage newTokens) {
+        return new SecurityMode(port.apply(http), raft == null ? null : port.apply(raft), newTokens);
+    }
+
+    public Stream<SecurityStage> ports() {
+        return raft == null ? Stream.of(http) : Stream.of(http, raft);
+    }
+
+    public Stream<SecurityStage> parts() {
+        return Stream.concat(ports(), Stream.of(tokens));
+    }
+
+    /** Whether it serves clients that the last round of closing would refuse. */
+    public boolean isLenient() {
+        return http == SecurityStage.ABLE || http == SecurityStage.CHANGING || tokens == SecurityStage.CHANGING;
+    }
+
+    /** The scheme of the URL under which it wants to be called. */
+    public String scheme() {
+        return http.isBefore(SecurityStage.CHANGING) ? "http" : "https";
+    }
+
+    /** What makes that of this, except for URLs. @param files not looked at where no TLS is switched on */
+    public List<ConfigEdit> editsTo(SecurityMode next, NodeTlsSettings files) {
+        List<ConfigEdit> edits = new ArrayList<>(portEdits(HTTP, http, next.http, files));
+        if (raft != null) {
+            edits.addAll(portEdits(RAFT, raft, next.raft, files));
+        }
+        if ((tokens == SecurityStage.OPEN) != (next.tokens == SecurityStage.OPEN)) {
+            edits.add(new ConfigEdit(AUTH, String.valueOf(tokens == SecurityStage.OPEN)));
+        }
+        if ((tokens == SecurityStage.CHANGING) != (next.tokens == SecurityStage.CHANGING)) {
+            edits.add(new ConfigEdit(ANONYMOUS, next.tokens == SecurityStage.CHANGING ? "admin" : null));
+        }
+        return edits;
+    }
+
+    private static List<ConfigEdit> portEdits(
+            String section, SecurityStage now, SecurityStage next, NodeTlsSettings files) {
+        List<ConfigEdit> edits = new ArrayList<>();
+        if (now == SecurityStage.OPEN && next != SecurityStage.OPEN) {
+            edits.add(new ConfigEdit(section + "enabled", "true"));
+            edits.add(new ConfigEdit(section + "certificate", files.own()));
+            edits.add(new ConfigEdit(section + "key", files.own()));
+            edits.add(new ConfigEdit(section + "ca", files.ca()));
+            if (section.equals(RAFT)) {
+                edits.add(new ConfigEdit(section + "peer_name", files.peerName()));
+            }
+        } else if (now != SecurityStage.OPEN && next == SecurityStage.OPEN) {
+            edits.add(new ConfigEdit(section + "enabled", "false"));
+            Stream.of("certificate", "key", "ca", section.equals(RAFT) ? "peer_name" : "client_auth")
+                    .forEach(key -> edits.add(new ConfigEdit(section + key, null)));
+        }
+        if (!plain(now).equals(plain(next))) {
+            edits.add(new ConfigEdit(section + "plain", plain(next).orElse(null)));
+        }
+        return edits;
+    }
+
+    private static Optional<String> plain(SecurityStage port) {
+        return switch (port) {
+            case ABLE -> Optional.of("used");
+            case CHANGING -> Optional.of("accepted");
+            case OPEN, CLOSED -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.ctl.service.diagnosis;
+
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.output.Cell;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.TextStyle;
+import java.util.List;
+
+/** What an operator should know of a cluster, and may have chosen: it changes neither a verdict nor an exit code. */
+public record ClusterNote(String code, String evidence, String remedy) {
+    private static final int INDENT = 5;
+
+    /**
+     * Asks one node for whom it takes the caller. A playground is open on purpose, and a context with a certificate of its own
+     * may have been let in because of that.
+     */
+    public static List<ClusterNote> of(Context context, Hosts hosts, AgentLocator agents, ClusterStatus status) {
+
+        if (context.tls().certificate().isPresent() || context.nodes().stream().anyMatch(hosts::isPlayground)) {
+            return List.of();
+        }
+        return ResponsiveAgents.of(agents, status).stream()
+                .limit(1)
+                .filter(agent -> servesAnybody(agent.client()))
+                .map(agent -> new ClusterNote(
+                        "OPEN",
+                        "unsecured: anyone who can reach port "
+                                + Endpoint.parse(agent.node().http()).port() + " can read and write",
+                        "raftkvctl access enable"))
+                .toList();
+    }
+
+    private static boolean servesAnybody(AgentClient agent) {
+        try {
+            return agent.whoAmI().kind().equals("none");
+        } catch (CtlException closedOrOfAnEarlierVersion) {
+            return false;
+        }
+    }
+
+    public void addTo(CommandReport report) {
+        report.sentence(INDENT, Cell.of("NOTE ", TextStyle.STRONG), evidence)
+                .line(Cell.of("     try: ", TextStyle.FAINT), remedy);
+    }
+}

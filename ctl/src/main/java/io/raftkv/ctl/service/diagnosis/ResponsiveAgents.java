@@ -1,0 +1,21 @@
+package io.raftkv.ctl.service.diagnosis;
+
+import io.raftkv.ctl.base.cluster.AgentLocator;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import java.time.Duration;
+import java.util.List;
+
+/** The agents that have just told their figures, for a further question that nobody wants to wait for. */
+public final class ResponsiveAgents {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
+    private ResponsiveAgents() {}
+
+    public static List<ResponsiveAgent> of(AgentLocator agents, ClusterStatus status) {
+        return status.nodes().stream()
+                .filter(node -> node.isUp() && node.http() != null && node.refusal() == null)
+                .map(node ->
+                        new ResponsiveAgent(node, agents.agentOf(status, node).withTimeout(ANSWER_MAX)))
+                .toList();
+    }
+}

@@ -1,0 +1,131 @@
+package io.raftkv.ctl.service.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Endpoint;
+import io.raftkv.ctl.base.client.PrometheusClient;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.TimeRange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Which alerts about one cluster fired in a stretch of time, from the series {@code ALERTS} of a Prometheus. */
+public final class AlertHistory {
+    /** Prometheus refuses more than 11,000 for one series. */
+    private static final int POINTS_MAX = 10_000;
+
+    private static final int QUERIES_MAX = 20;
+    private static final long STEP_SECONDS_MIN = 15;
+
+    private AlertHistory() {}
+
+    /**
+     * Returns the alerts that fired in the time range, oldest first.
+     *
+     * @throws CtlException if Prometheus does not respond or does not scrape this cluster
+     */
+    public static List<FiredAlert> of(
+            PrometheusClient client, String context, ClusterStatus status, TimeRange stretch) {
+        Map<String, String> nodeAt = new HashMap<>();
+        for (NodeStatus node : status.nodes()) {
+            if (node.http() != null) {
+                nodeAt.put(Endpoint.parse(node.http()).authority(), node.id());
+            }
+        }
+        return of(client, context, nodeAt, stretch);
+    }
+
+    /** @param nodeAt the id of each node by its host and port */
+    static List<FiredAlert> of(PrometheusClient client, String context, Map<String, String> nodeAt, TimeRange stretch) {
+        ClusterLabelFilter ours = ClusterLabelFilter.of(client, context, nodeAt);
+        Duration step = Duration.ofSeconds(
+                Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
+        // The second half finds what fired between two steps; the first bridges steps without an evaluation.
+        String firing = "ALERTS{alertstate=\"firing\"}";
+        String query = "max without () (" + firing + " or max_over_time(" + firing + "[" + step.toSeconds() + "s]))";
+        Map<JsonNode, List<Instant>> fired = new LinkedHashMap<>();
+        Duration part = step.multipliedBy(POINTS_MAX);
+        for (Instant start = stretch.since(); start.isBefore(stretch.until()); start = start.plus(part)) {
+            Instant end = Collections.min(List.of(start.plus(part).minus(step), stretch.until()));
+            for (JsonNode series : client.query(query, start, end, step)) {
+                if (ours.include(series.path("metric"))) {
+                    List<Instant> times = fired.computeIfAbsent(series.path("metric"), labels -> new ArrayList<>());
+                    series.path("values").forEach(point -> times.add(time(point)));
+                }
+            }
+        }
+        List<FiredAlert> episodes = new ArrayList<>();
+        fired.forEach((labels, times) -> episodes.addAll(episodes(labels, times, ours, step, stretch)));
+        episodes.sort(Comparator.comparing(FiredAlert::since).thenComparing(FiredAlert::name));
+        return episodes;
+    }
+
+    private static List<FiredAlert> episodes(
+            JsonNode labels, List<Instant> times, ClusterLabelFilter ours, Duration step, TimeRange stretch) {
+        String instance = labels.path("instance").asText(labels.path("repo").asText());
+        List<FiredAlert> episodes = new ArrayList<>();
+        int first = 0;
+        for (int i = 0; i < times.size(); i++) {
+            Instant next = times.get(i).plus(step);
+            if (i + 1 == times.size() || times.get(i + 1).isAfter(next)) {
+                episodes.add(new FiredAlert(
+                        labels.path("alertname").asText(),
+                        labels.path("severity").asText(),
+                        ours.nodeOfInstance().getOrDefault(instance, instance),
+                        times.get(first),
+                        stretch.contains(next) ? next : null));
+                first = i + 1;
+            }
+        }
+        return episodes;
+    }
+
+    private static Instant time(JsonNode point) {
+        return Instant.ofEpochMilli(Math.round(point.path(0).asDouble() * 1000));
+    }
+
+    /** What tells this cluster's alerts from those of everything else that the same Prometheus watches. */
+    private record ClusterLabelFilter(Set<String> clusters, Map<String, String> nodeOfInstance) {
+        static ClusterLabelFilter of(PrometheusClient client, String context, Map<String, String> nodeAt) {
+            Set<String> clusters = new HashSet<>();
+            Set<String> others = new HashSet<>();
+            Map<String, String> instances = new HashMap<>();
+            for (JsonNode target : client.targets()) {
+                String node = nodeAt.get(PrometheusClient.addressOf(target));
+                JsonNode labels = target.path("labels");
+                (node == null ? others : clusters).add(labels.path("cluster").asText());
+                if (node != null) {
+                    instances.put(labels.path("instance").asText(), node);
+                }
+            }
+            if (instances.isEmpty() && !others.contains(context)) {
+                throw new CtlException(
+                        ExitCode.FAILURE,
+                        client.url() + " does not scrape any node of this cluster",
+                        "raftkvctl monitor check");
+            }
+            // Generated targets have the context's name, also where Prometheus knows the nodes by other addresses.
+            if (instances.isEmpty() || !others.contains(context)) {
+                clusters.add(context);
+            }
+            clusters.remove("");
+            return new ClusterLabelFilter(clusters, instances);
+        }
+
+        boolean include(JsonNode labels) {
+            return clusters.contains(labels.path("cluster").asText())
+                    || nodeOfInstance.containsKey(labels.path("instance").asText());
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftkv.ctl.service.history;
+
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.base.output.HumanSize;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** When a node's disk or memory will be full if it goes on growing as it has. */
+public sealed interface CapacityForecast {
+    /** Hours before this are not used, so there is no need to ask for them. */
+    Duration LOOKS_BACK = Duration.ofDays(12 * GrowthRate.WEEK + 1);
+    /** What will be full within this time needs attention now. */
+    Duration SOON = Duration.ofDays(30);
+    /** Nothing is foretold beyond this. */
+    Duration HORIZON = Duration.ofDays(3650);
+    /** A whole week lies between the first day and the last. */
+    int DAYS_NEEDED = GrowthRate.WEEK + 1;
+
+    /** What follows "the disk" or "the memory" in a sentence. */
+    String inWords(ZoneId zone);
+
+    /** @param days on how many days the node has run */
+    record TooFewDays(int days) implements CapacityForecast {
+        @Override
+        public String inWords(ZoneId zone) {
+            return "has no forecast yet: " + DAYS_NEEDED + " days of history are required, and there "
+                    + (days == 1 ? "is 1" : "are " + days);
+        }
+    }
+
+    /** It shrinks, only goes up and down, or grows too slowly to be full within the {@link #HORIZON}. */
+    record NotFilling(long bytesPerDay) implements CapacityForecast {
+        @Override
+        public String inWords(ZoneId zone) {
+            return "is not filling up";
+        }
+    }
+
+    /** @param latest empty if the data also allow that it is never full */
+    record Full(long bytesPerDay, Instant likely, Instant earliest, Optional<Instant> latest)
+            implements CapacityForecast {
+        public boolean isSoon(Instant now) {
+            return likely.isBefore(now.plus(SOON));
+        }
+
+        @Override
+        public String inWords(ZoneId zone) {
+            LocalDate first = LocalDate.ofInstant(earliest, zone);
+            String range = latest.map(time -> LocalDate.ofInstant(time, zone))
+                    .map(last -> last.equals(first) ? "" : " (between " + first + " and " + last + ")")
+                    .orElse(" (" + first + " at the earliest)");
+            return "will be full around " + LocalDate.ofInstant(likely, zone) + range + " at "
+                    + HumanSize.of(bytesPerDay) + " per day";
+        }
+    }
+
+    /**
+     * When no more than {@code reserveBytes} will be free. The log is cut back after each snapshot, so it counts with
+     * its greatest size and not as growth. Files that come and go every day count with their usual size.
+     *
+     * @param hours of one node, the oldest first
+     */
+    static CapacityForecast ofDisk(List<HistorySample> hours, long reserveBytes) {
+        NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.DISK_BYTES);
+        if (days.size() < DAYS_NEEDED) {
+            return new TooFewDays(days.size());
+        }
+        ToDoubleFunction<HistorySample> used = hour -> hour.get(HistoryMetric.DISK_BYTES)
+                - hour.get(HistoryMetric.FREE_BYTES)
+                - hour.get(HistoryMetric.LOG_BYTES);
+        NavigableMap<Integer, Double> levels = levels(days, used, 0.5);
+        NavigableMap<Integer, Double> peaks = levels(days, used, 1);
+        GrowthRate growth = GrowthRate.of(levels);
+        HistorySample last = last(days);
+        double halfDay = Math.max(0, growth.likely()) / 2;
+        double passing = Quantile.median(levels.keySet().stream().mapToDouble(age -> peaks.get(age) - levels.get(age)));
+        double log = Quantile.of(
+                days.headMap(4 * GrowthRate.WEEK).values().stream()
+                        .flatMap(List::stream)
+                        .mapToDouble(hour -> hour.get(HistoryMetric.LOG_BYTES)),
+                0.95);
+        // Room that has just been made counts at once. A file that has just come may be gone in an hour.
+        double level = Math.min(used.applyAsDouble(last), levels.firstEntry().getValue() + halfDay);
+        double room = last.get(HistoryMetric.DISK_BYTES) - reserveBytes - level;
+        double teeth = log + Math.max(0, passing - halfDay);
+        return of(growth, last.time(), room - teeth, teeth);
+    }
+
+    /**
+     * When what the collections leave on the heap will reach its maximum. They leave some garbage too, so a day counts
+     * with one of its lower hours.
+     *
+     * @param hours of one node, the oldest first
+     */
+    static CapacityForecast ofMemory(List<HistorySample> hours) {
+        NavigableMap<Integer, List<HistorySample>> days = days(hours, HistoryMetric.HEAP_BYTES);
+        if (days.size() < DAYS_NEEDED) {
+            return new TooFewDays(days.size());
+        }
+        NavigableMap<Integer, Double> levels = levels(days, hour -> hour.get(HistoryMetric.HEAP_BYTES), 0.25);
+        HistorySample last = last(days);
+        double level = levels.firstEntry().getValue();
+        double garbage = levels(days, hour -> hour.get(HistoryMetric.HEAP_BYTES), 0.75)
+                        .firstEntry()
+                        .getValue()
+                - level;
+        return of(GrowthRate.of(levels), last.time(), last.get(HistoryMetric.HEAP_MAX_BYTES) - level, garbage);
+    }
+
+    /** @param swing how much of the level comes and goes, so that {@code room} is not known exactly */
+    private static CapacityForecast of(GrowthRate growth, Instant now, double room, double swing) {
+        long pace = Math.round(growth.likely());
+        Optional<Instant> likely = after(now, growth.likelyDays(room));
+        boolean lostInNoise = growth.slowest() <= 0 && growth.fastest() > 3 * growth.likely();
+        if (lostInNoise || pace <= 0 || likely.isEmpty()) {
+            return new NotFilling(pace);
+        }
+        // It is the busiest day of a week that fills the last of the room.
+        double unknown = swing / 2 + 2 * growth.likely();
+        return new Full(
+                pace,
+                likely.get(),
+                after(now, growth.fewestDays(room - unknown)).orElseThrow(),
+                after(now, growth.mostDays(Math.max(0, room) + unknown)));
+    }
+
+    private static Optional<Instant> after(Instant now, double days) {
+        return days > HORIZON.toDays()
+                ? Optional.empty()
+                : Optional.of(
+                        now.plusSeconds(Math.round(days * Duration.ofDays(1).toSeconds())));
+    }
+
+    /** The hours that know {@code measure}, by their age in days before the last one. Days with few are left out. */
+    private static NavigableMap<Integer, List<HistorySample>> days(List<HistorySample> hours, HistoryMetric measure) {
+        List<HistorySample> known =
+                hours.stream().filter(hour -> hour.get(measure) > 0).toList();
+        NavigableMap<Integer, List<HistorySample>> days = known.stream()
+                .collect(Collectors.groupingBy(
+                        hour -> (int) Duration.between(
+                                        hour.time(), known.get(known.size() - 1).time())
+                                .toDays(),
+                        TreeMap::new,
+                        Collectors.toList()));
+        days.entrySet()
+                .removeIf(day -> day.getKey() >= LOOKS_BACK.toDays()
+                        || (day.getKey() > 0 && day.getValue().size() < 12));
+        return days;
+    }
+
+    private static NavigableMap<Integer, Double> levels(
+            NavigableMap<Integer, List<HistorySample>> days, ToDoubleFunction<HistorySample> figure, double quantile) {
+        NavigableMap<Integer, Double> levels = new TreeMap<>();
+        days.forEach((age, hours) -> levels.put(age, Quantile.of(hours.stream().mapToDouble(figure), quantile)));
+        return levels;
+    }
+
+    private static HistorySample last(NavigableMap<Integer, List<HistorySample>> days) {
+        List<HistorySample> lastDay = days.firstEntry().getValue();
+        return lastDay.get(lastDay.size() - 1);
+    }
+}

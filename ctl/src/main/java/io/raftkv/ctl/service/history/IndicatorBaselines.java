@@ -1,0 +1,59 @@
+package io.raftkv.ctl.service.history;
+
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistorySample;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The {@link Baseline} of each {@link Indicator}, for a cluster and for each of its nodes, by this machine's clock. */
+public final class IndicatorBaselines {
+    /** An agent is slow until its code is compiled and its caches are filled. */
+    private static final Duration WARM_UP = Duration.ofMinutes(5);
+
+    private final Map<String, Map<Instant, HistorySample>> nodes = new HashMap<>();
+    private final Map<Instant, HistorySample> cluster = new HashMap<>();
+
+    /** @param minutes what each node remembers, by the minute */
+    public IndicatorBaselines(Iterable<NodeHistory> minutes) {
+        for (NodeHistory node : minutes) {
+            Map<Instant, HistorySample> warm = new HashMap<>();
+            Instant warmFrom = Instant.MIN;
+            for (HistorySample minute : node.samples()) {
+                if (minute.get(HistoryMetric.STARTS) > 0) {
+                    warmFrom = minute.time().plus(WARM_UP);
+                }
+                if (minute.time().isAfter(warmFrom)) {
+                    Instant time = HistoryResolution.MINUTE.startOf(
+                            minute.time().plusSeconds(30).minus(node.clockAhead()));
+                    warm.put(time, minute);
+                    cluster.merge(time, minute, HistorySample::and);
+                }
+            }
+            nodes.put(node.id(), warm);
+        }
+    }
+
+    /** Times are those of the slowest node. */
+    public Baseline ofCluster(Indicator vital) {
+        return course(vital, cluster);
+    }
+
+    public Baseline ofNode(String id, Indicator vital) {
+        return course(vital, nodes.getOrDefault(id, Map.of()));
+    }
+
+    private Baseline course(Indicator vital, Map<Instant, HistorySample> minutes) {
+        NavigableMap<Instant, Long> values = new TreeMap<>();
+        minutes.forEach((time, minute) -> {
+            if (vital.isMeasured(minute, cluster.get(time))) {
+                values.put(time, vital.of(minute));
+            }
+        });
+        return new Baseline(vital, values);
+    }
+}

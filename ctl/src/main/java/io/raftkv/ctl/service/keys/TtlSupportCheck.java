@@ -1,0 +1,92 @@
+package io.raftkv.ctl.service.keys;
+
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.kv.SessionApi;
+import io.raftkv.command.ExpiryPolicy;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Output;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What a command has to know and to say before it writes keys with a ttl. */
+public final class TtlSupportCheck {
+    private final Supplier<AgentClient> client;
+    private final Output output;
+    private final Optional<byte[]> key;
+    private final boolean isFirstUse;
+
+    /** @param key one of those that get a ttl; empty if none does, and then the cluster is asked nothing */
+    public TtlSupportCheck(Supplier<AgentClient> client, Output output, Optional<byte[]> key) {
+        this.client = client;
+        this.output = output;
+        this.key = key;
+        this.isFirstUse =
+                key.isPresent() && !LegacyHealthParser.hasUsedTimes(client.get().version());
+    }
+
+    /**
+     * @param text {@code null} if the option was not given
+     * @throws CtlException unless an agent would accept it as the ttl of a key
+     */
+    public static KeyTtl option(String name, String text) {
+        if (text == null) {
+            return KeyTtl.PERMANENT;
+        }
+        Duration ttl;
+        try {
+            ttl = HumanDuration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, name + ": " + e.getMessage(), null, e);
+        }
+        if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(ExpiryPolicy.Ttl.MAX) > 0) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    name + " must be from 1s to " + HumanDuration.of(ExpiryPolicy.Ttl.MAX) + ": " + text);
+        }
+        return new KeyTtl.Timed(ttl.toMillis());
+    }
+
+    /** For the plan. */
+    public List<String> consequences() {
+        return isFirstUse
+                ? List.of("this is the cluster's first use of a TTL, which prevents a downgrade to version 1.1")
+                : List.of();
+    }
+
+    /**
+     * After the confirmation, so that a cluster which cannot take these keys gets none of the others either. Only a
+     * write finds that out for all members; this one has a condition that never holds.
+     *
+     * @throws AgentException with {@code NOT_SUPPORTED} if a member is too old
+     */
+    public void begin() {
+        if (!isFirstUse) {
+            return;
+        }
+        try {
+            client.get()
+                    .put(
+                            key.orElseThrow(),
+                            new byte[0],
+                            WriteCondition.ifRevision(Long.MAX_VALUE),
+                            Optional.of(SessionApi.TTL_MIN));
+        } catch (AgentException e) {
+            if (e.concernsOneKey()) {
+                return; // its own write will say so
+            }
+            if (e.errorCode() != ErrorCode.CONDITION_FAILED) {
+                throw e;
+            }
+        }
+        output.say("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
+    }
+}

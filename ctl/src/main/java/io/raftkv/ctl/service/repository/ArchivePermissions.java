@@ -1,0 +1,35 @@
+package io.raftkv.ctl.service.repository;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** An archive that others than its owner can read, because its file system does not keep the mode that it was given. */
+public final class ArchivePermissions {
+    static final String REMEDY =
+            "mount the file system with file_mode=0600,dir_mode=0700 (CIFS) or umask=077 (FAT), or use a"
+                    + " repository created with raftkvctl repo init --encrypt";
+
+    private static final int OTHERS_READ = 0044;
+    private static final int OTHERS_ENTER = 0011;
+
+    private ArchivePermissions() {}
+
+    public static boolean is(Path archive, Path directory) throws IOException {
+        return is(mode(archive), mode(directory));
+    }
+
+    /** By the modes of POSIX. */
+    public static boolean is(int mode, int directoryMode) {
+        return (mode & OTHERS_READ) != 0 && (directoryMode & OTHERS_ENTER) != 0;
+    }
+
+    private static int mode(Path path) throws IOException {
+        return (Integer) Files.getAttribute(path, "unix:mode");
+    }
+
+    public static String warning(String where) {
+        return where + " can be read by other users, because its file system does not preserve file permissions; "
+                + REMEDY;
+    }
+}

@@ -1,0 +1,271 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.disk.Disk;
+import io.raftkv.disk.DiskFile;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * How old the backups of a repository are, for the textfile collector of node_exporter. The times of success come from
+ * the catalogue, where only a success is recorded; a failed run leaves them as they were.
+ */
+public final class BackupMetricsFile {
+    private static final String PREFIX = "raftkv_backup_";
+    private static final String FAILURES = PREFIX + "failures_total";
+    private static final String DRILLS = "_drill";
+    private static final long MILLIS = 1000;
+
+    private static final Map<String, String> HELP = new LinkedHashMap<>();
+
+    static {
+        HELP.put(PREFIX + "last_success_timestamp_seconds", "Unix time at which the newest backup was created.");
+        HELP.put(PREFIX + "last_verified_timestamp_seconds", "Unix time of the last successful backup verification.");
+        HELP.put(PREFIX + "last_drill_timestamp_seconds", "Unix time of the last successful test restore.");
+        HELP.put(PREFIX + "size_bytes", "Size of the newest backup.");
+        HELP.put(PREFIX + "duration_seconds", "Duration of the last successful run.");
+        HELP.put(PREFIX + "last_exit_code", "Exit code of the last run; 0 means success.");
+        HELP.put(FAILURES, "Number of runs that failed.");
+    }
+
+    private final Disk disk;
+    private final Path file;
+    private final String cluster;
+    private final RepositoryIdentity owner;
+    private final String repository;
+
+    /** One line of the file. */
+    private record Series(String name, BackupMetricKind kind) {}
+
+    private BackupMetricsFile(
+            Disk disk, Path directory, String cluster, RepositoryIdentity owner, String repository, String suffix) {
+        this.disk = disk;
+        this.file = file(directory, cluster, repository, suffix);
+        this.cluster = cluster;
+        this.owner = owner;
+        this.repository = repository;
+    }
+
+    private static Path file(Path directory, String cluster, String repository, String suffix) {
+        return directory.resolve(PREFIX + cluster + "_" + repository + suffix + ".prom");
+    }
+
+    /**
+     * @param directory that node_exporter reads
+     * @param cluster name of the cluster, as its dashboards know it
+     */
+    public static BackupMetricsFile ofBackups(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
+            throws IOException {
+        return new BackupMetricsFile(disk, directory, cluster, owner, label(disk, directory, cluster, owner), "");
+    }
+
+    /** How the runs of drills end, in a file of its own; when the last good one was stays with the backups. */
+    public static BackupMetricsFile ofDrills(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
+            throws IOException {
+        return new BackupMetricsFile(disk, directory, cluster, owner, label(disk, directory, cluster, owner), DRILLS);
+    }
+
+    /**
+     * The label {@code repo}. If two repositories had the same one, the backups of one would hide that there are none
+     * of the other.
+     */
+    private static String label(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
+            throws IOException {
+        for (String suffix : List.of("", DRILLS)) {
+            if (disk.exists(file(directory, cluster, owner.longerName(), suffix))) {
+                return owner.longerName();
+            }
+        }
+        for (String suffix : List.of("", DRILLS)) {
+            Path plain = file(directory, cluster, owner.name(), suffix);
+            Optional<RepositoryIdentity> other = disk.exists(plain)
+                    ? RepositoryIdentity.in(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name())
+                    : Optional.empty();
+            if (other.isPresent() && !other.get().isSameAs(owner)) {
+                return owner.longerName();
+            }
+        }
+        return owner.name();
+    }
+
+    /**
+     * Removes what runs have left about one repository, for all clusters.
+     *
+     * @return the paths
+     */
+    public static List<String> remove(Disk disk, Path directory, RepositoryIdentity owner) throws IOException {
+        List<String> removed = new ArrayList<>();
+        for (Path file : disk.isDirectory(directory) ? disk.list(directory) : List.<Path>of()) {
+            String name = file.getFileName().toString();
+            Optional<RepositoryIdentity> other = name.startsWith(PREFIX) && name.endsWith(".prom")
+                    ? RepositoryIdentity.in(new String(TextFile.bytes(file), StandardCharsets.UTF_8), owner.name())
+                    : Optional.empty();
+            if (other.isPresent() && other.get().isSameAs(owner)) {
+                disk.delete(file);
+                removed.add(file.toString());
+            }
+        }
+        return removed;
+    }
+
+    /** @param asked what the run was to make; it may have made a full backup where an incremental one could not be */
+    public void succeeded(BackupMetricKind asked, List<CatalogEntry> oldestFirst, long tookMillis) throws IOException {
+        Map<Series, String> values = withBackups(oldestFirst);
+        endedWell(values, asked, tookMillis);
+        write(values);
+    }
+
+    /** How the schedule's last run ended stays. No file is begun, because nobody would keep it fresh. */
+    public void madeByHand(List<CatalogEntry> oldestFirst) throws IOException {
+        if (disk.exists(file)) {
+            write(withBackups(oldestFirst));
+        }
+    }
+
+    private Map<Series, String> withBackups(List<CatalogEntry> oldestFirst) throws IOException {
+        Map<Series, String> values = read();
+        for (BackupMetricKind kind : List.of(BackupMetricKind.FULL, BackupMetricKind.INCREMENTAL)) {
+            List<CatalogEntry> entries = oldestFirst.stream()
+                    .filter(entry -> BackupMetricKind.of(entry) == kind)
+                    .toList();
+            if (entries.isEmpty()) {
+                continue;
+            }
+            CatalogEntry newest = CatalogEntry.newest(entries).orElseThrow();
+            stamp(values, kind, "last_success_timestamp_seconds", OptionalLong.of(newest.createdMillis()));
+            stamp(
+                    values,
+                    kind,
+                    "last_verified_timestamp_seconds",
+                    entries.stream()
+                            .filter(CatalogEntry::isVerified)
+                            .mapToLong(entry -> entry.verification().atMillis())
+                            .max());
+            values.put(new Series(PREFIX + "size_bytes", kind), String.valueOf(newest.sizeBytes()));
+        }
+        drills(values, oldestFirst);
+        return values;
+    }
+
+    /** After a good drill; the rest stays as it is. */
+    public void drilled(List<CatalogEntry> entries) throws IOException {
+        Map<Series, String> values = read();
+        drills(values, entries);
+        write(values);
+    }
+
+    /** For runs that make no backup. */
+    public void endedWell(BackupMetricKind asked, long tookMillis) throws IOException {
+        Map<Series, String> values = read();
+        endedWell(values, asked, tookMillis);
+        write(values);
+    }
+
+    private static void endedWell(Map<Series, String> values, BackupMetricKind asked, long tookMillis) {
+        values.put(new Series(PREFIX + "duration_seconds", asked), seconds(tookMillis));
+        values.put(new Series(PREFIX + "last_exit_code", asked), "0");
+        values.putIfAbsent(new Series(FAILURES, asked), "0");
+    }
+
+    private static void drills(Map<Series, String> values, List<CatalogEntry> entries) {
+        for (BackupMetricKind kind : List.of(BackupMetricKind.FULL, BackupMetricKind.INCREMENTAL)) {
+            OptionalLong last = entries.stream()
+                    .filter(entry -> BackupMetricKind.of(entry) == kind
+                            && entry.drill() != null
+                            && entry.drill().good())
+                    .mapToLong(entry -> entry.drill().atMillis())
+                    .max();
+            stamp(values, kind, "last_drill_timestamp_seconds", last);
+        }
+    }
+
+    public void failed(BackupMetricKind asked, int exitCode) throws IOException {
+        Map<Series, String> values = read();
+        if (asked == BackupMetricKind.COPY) {
+            // The alarm for old backups sees only repositories that have a date: one that never got a copy is to ring,
+            // too.
+            values.putIfAbsent(new Series(PREFIX + "last_verified_timestamp_seconds", BackupMetricKind.FULL), "0");
+        }
+        values.put(new Series(PREFIX + "last_exit_code", asked), String.valueOf(exitCode));
+        values.merge(new Series(FAILURES, asked), "1", (before, one) -> String.valueOf(Long.parseLong(before) + 1));
+        write(values);
+    }
+
+    private static void stamp(Map<Series, String> values, BackupMetricKind kind, String name, OptionalLong millis) {
+        if (millis.isPresent()) {
+            values.put(new Series(PREFIX + name, kind), seconds(millis.getAsLong()));
+        }
+    }
+
+    private static String seconds(long millis) {
+        return millis / MILLIS + "." + String.format(Locale.ROOT, "%03d", millis % MILLIS);
+    }
+
+    private String labelled(Series series) {
+        return series.name() + "{cluster=\"" + cluster + "\",repo=\"" + repository + "\",kind=\""
+                + series.kind().name().toLowerCase(Locale.ROOT) + "\"} ";
+    }
+
+    /** In the order of the file. */
+    private static List<Series> all() {
+        return HELP.keySet().stream()
+                .flatMap(name -> Stream.of(BackupMetricKind.values()).map(kind -> new Series(name, kind)))
+                .toList();
+    }
+
+    /** What is there, as far as it was written by this class. */
+    private Map<Series, String> read() throws IOException {
+        Map<Series, String> values = new HashMap<>();
+        if (!disk.exists(file)) {
+            return values;
+        }
+        for (String line : Files.readAllLines(file)) {
+            for (Series series : all()) {
+                String start = labelled(series);
+                if (line.startsWith(start) && line.substring(start.length()).matches("\\d{1,15}(\\.\\d+)?")) {
+                    values.put(series, line.substring(start.length()));
+                }
+            }
+        }
+        return values;
+    }
+
+    private void write(Map<Series, String> values) throws IOException {
+        StringBuilder text = new StringBuilder(owner.line());
+        String last = "";
+        for (Series series : all()) {
+            if (!values.containsKey(series)) {
+                continue;
+            }
+            String name = series.name();
+            if (!name.equals(last)) {
+                text.append("# HELP ").append(name).append(' ').append(HELP.get(name));
+                text.append("\n# TYPE ").append(name).append(name.equals(FAILURES) ? " counter\n" : " gauge\n");
+                last = name;
+            }
+            text.append(labelled(series)).append(values.get(series)).append('\n');
+        }
+        Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        try (DiskFile written = disk.create(temporary)) {
+            Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
+            written.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8)), 0);
+            written.force();
+        }
+        disk.rename(temporary, file);
+        disk.syncDirectory(file.toAbsolutePath().getParent());
+    }
+}

@@ -1,0 +1,248 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Deletes what no rule keeps, under a lock held alone. */
+public final class BackupPruner {
+    private final Repository repository;
+    private final RepositoryLock lock;
+    private final Clock clock;
+
+    /** @param lock held alone, from before the decisions until after the last deletion */
+    public BackupPruner(Repository repository, RepositoryLock lock, Clock clock) {
+        this.repository = repository;
+        this.lock = lock;
+        this.clock = clock;
+    }
+
+    /**
+     * @param clusters ids of those whose backups may go; empty for all that share the repository
+     * @throws CtlException {@link ExitCode#REFUSED} while an archive is not in the catalogue: nobody knows what it
+     *     needs
+     */
+    public List<RetentionDecision> decide(BackupRetentionPolicy policy, Set<String> clusters) throws IOException {
+        for (RepositoryIssue each : new RepositoryCheck(repository).run()) {
+            if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        each.name() + ": " + each.kind().words() + ", so its dependencies are unknown",
+                        "raftkvctl repo check --rebuild --repo " + repository.location());
+            }
+        }
+        Map<String, String> held = new HashMap<>();
+        for (IncomingBackupMarker mark : IncomingBackup.marks(repository, lock.now())) {
+            if (mark.maker() != null && mark.maker().parent() != null) {
+                held.put(mark.maker().parent(), "needed by a backup in progress");
+            }
+        }
+        List<CatalogEntry> entries = repository.catalogue().entries();
+        entries.stream()
+                .filter(entry -> !clusters.isEmpty() && !clusters.contains(entry.clusterId()))
+                .forEach(entry -> held.put(entry.id(), "belongs to another cluster"));
+        List<CatalogEntry> present = repository.present();
+        List<RetentionDecision> decisions = RetentionEvaluator.of(entries, present, policy, held);
+        Map<String, Instant> locked = repository.lockedUntil(decisions.stream()
+                .filter(decision -> !decision.kept())
+                .map(RetentionDecision::entry)
+                .toList());
+        locked.forEach((id, until) -> held.put(id, "locked until " + until));
+        return locked.isEmpty() ? decisions : RetentionEvaluator.of(entries, present, policy, held);
+    }
+
+    /**
+     * Ends deletions that a crash left unfinished, then deletes; a backup before the one that it continues, so that a
+     * crash never leaves one whose beginning is gone.
+     *
+     * @param deleted hears of each
+     */
+    public void carryOut(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted) throws IOException {
+        for (CatalogEntry leaving : repository.catalogue().leaving()) {
+            delete(leaving, deleted);
+        }
+        List<CatalogEntry> going = new ArrayList<>(decisions.stream()
+                .filter(decision -> !decision.kept())
+                .map(RetentionDecision::entry)
+                .toList());
+        while (!going.isEmpty()) {
+            Set<String> needed = new HashSet<>();
+            going.forEach(entry -> entry.continues().ifPresent(needed::add));
+            CatalogEntry next = going.stream()
+                    .filter(entry -> !needed.contains(entry.id()))
+                    .findFirst()
+                    .orElse(going.get(0));
+            delete(next, deleted);
+            going.remove(next);
+        }
+        new RepositorySpaceReserve(repository.storage()).keep();
+    }
+
+    private void delete(CatalogEntry entry, Consumer<CatalogEntry> deleted) throws IOException {
+        repository.delete(lock, entry, clock.instant());
+        deleted.accept(entry);
+    }
+
+    /**
+     * Which backups stay, and why: a function of the catalogue. Clusters are judged apart from each other. Kept
+     * whatever the policy says: the newest that can be restored by verified archives alone; all of a cluster that has
+     * none; what a kept one, or one that is being made, continues. One that is damaged, or continues a damaged or
+     * missing one, does not count for a rule. An archive that is missing may have been moved and may come back, and one
+     * that could not be read may become readable: until that is known, their entries stay, and so do the backups that
+     * continue them.
+     */
+    public static final class RetentionEvaluator {
+        private RetentionEvaluator() {}
+
+        /**
+         * @param present those of the entries whose archive is there
+         * @param held ids that stay whatever the policy says, with the reason
+         * @return a decision for each entry, newest first
+         */
+        static List<RetentionDecision> of(
+                List<CatalogEntry> entries,
+                List<CatalogEntry> present,
+                BackupRetentionPolicy policy,
+                Map<String, String> held) {
+            Map<String, List<String>> reasons = new HashMap<>();
+            Map<String, List<CatalogEntry>> clusters = new TreeMap<>();
+            entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
+            for (CatalogEntry entry : present) {
+                clusters.computeIfAbsent(entry.clusterId(), unused -> new ArrayList<>())
+                        .add(entry);
+            }
+            clusters.values().forEach(cluster -> {
+                cluster.sort(CatalogEntry.PROGRESS.reversed());
+                ofCluster(cluster, policy, reasons);
+            });
+            held.forEach(
+                    (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
+            keepUnclear(entries, present, reasons);
+            keepAncestors(entries, reasons);
+            return newestFirst(entries).stream()
+                    .map(entry -> decision(entry, reasons.get(entry.id())))
+                    .toList();
+        }
+
+        private static List<CatalogEntry> newestFirst(List<CatalogEntry> entries) {
+            return entries.stream()
+                    .sorted(Comparator.comparingLong(CatalogEntry::createdMillis)
+                            .thenComparing(CatalogEntry::backupId)
+                            .reversed())
+                    .toList();
+        }
+
+        private static void ofCluster(
+                List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
+            BackupChains chains = BackupChains.of(newestFirst);
+            CatalogEntry verified = newestFirst.stream()
+                    .filter(entry -> isVerified(chains, entry))
+                    .findFirst()
+                    .orElse(null);
+            if (verified == null) {
+                newestFirst.forEach(entry -> reasons.get(entry.id()).add("no backup of this cluster is verified"));
+                return;
+            }
+            reasons.get(verified.id()).add("the newest verified backup");
+            for (BackupRetentionPolicy.Rule rule : BackupRetentionPolicy.Rule.values()) {
+                Set<String> buckets = new HashSet<>();
+                for (CatalogEntry entry : newestFirst) {
+                    boolean usable = isUsable(chains, entry);
+                    if (usable && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
+                        String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
+                        reasons.get(entry.id()).add(rule.words() + bucket);
+                    }
+                }
+            }
+        }
+
+        /** Checks the whole chain: a restore is only as good as the worst archive in it. */
+        private static boolean isVerified(BackupChains chains, CatalogEntry entry) {
+            return chains.chain(entry.id())
+                    .filter(chain -> chain.unverified().isEmpty())
+                    .isPresent();
+        }
+
+        /** As far as is known now. */
+        private static boolean isUsable(BackupChains chains, CatalogEntry entry) {
+            return chains.chain(entry.id())
+                    .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::mayBeReadAgain))
+                    .isPresent();
+        }
+
+        private static boolean mayBeReadAgain(CatalogEntry entry) {
+            return entry.verification() != null && entry.verification().mayPass();
+        }
+
+        private static void keepUnclear(
+                List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, List<String>> reasons) {
+            Set<String> waiting = new HashSet<>();
+            entries.forEach(entry -> waiting.add(entry.id()));
+            present.forEach(entry -> waiting.remove(entry.id()));
+            waiting.forEach(id -> reasons.get(id).add("its archive is missing or has changed: raftkvctl repo check"));
+            for (CatalogEntry entry : present) {
+                if (mayBeReadAgain(entry)) {
+                    reasons.get(entry.id())
+                            .add("it could not be read, possibly because of a temporary error: raftkvctl"
+                                    + " backup verify " + entry.id());
+                    waiting.add(entry.id());
+                }
+            }
+            boolean grown = true;
+            while (grown) {
+                grown = false;
+                for (CatalogEntry entry : entries) {
+                    if (waiting.contains(entry.parent()) && waiting.add(entry.id())) {
+                        reasons.get(entry.id())
+                                .add("depends on " + entry.parent() + ", which may become available again");
+                        grown = true;
+                    }
+                }
+            }
+        }
+
+        /** A restore of a backup needs all that it continues. */
+        private static void keepAncestors(List<CatalogEntry> entries, Map<String, List<String>> reasons) {
+            Map<String, CatalogEntry> byId = new LinkedHashMap<>();
+            entries.forEach(entry -> byId.put(entry.id(), entry));
+            for (CatalogEntry entry : newestFirst(entries)) {
+                if (reasons.get(entry.id()).isEmpty()) {
+                    continue;
+                }
+                Set<String> seen = new HashSet<>();
+                CatalogEntry child = entry;
+                while (child.parent() != null && byId.containsKey(child.parent()) && seen.add(child.parent())) {
+                    String because = "needed by " + child.id();
+                    List<String> ofParent = reasons.get(child.parent());
+                    if (!ofParent.contains(because)) {
+                        ofParent.add(because);
+                    }
+                    child = byId.get(child.parent());
+                }
+            }
+        }
+
+        private static RetentionDecision decision(CatalogEntry entry, List<String> reasons) {
+            if (!reasons.isEmpty()) {
+                return new RetentionDecision(entry, true, reasons);
+            }
+            boolean bad = entry.verification() != null && !entry.verification().good();
+            return new RetentionDecision(
+                    entry,
+                    false,
+                    List.of(bad ? "it is corrupt: " + entry.verification().problem() : "no retention rule matches"));
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
+import io.raftkv.ctl.service.repository.RemoteStorageFactory;
+import io.raftkv.ctl.service.repository.RepositoryStorage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Loads this package again, with the SDK of AWS beside it. The SDK's jars are in a directory of their own: on the class
+ * path, every command would open all of them as soon as it looks for a class that is nowhere.
+ */
+public final class S3ClassLoader extends URLClassLoader {
+    private static final String PACKAGE = S3ClassLoader.class.getPackageName() + ".";
+    private static final String DIRECTORY = "s3";
+
+    /** One for all repositories of this process. */
+    private static RemoteStorageFactory opener;
+
+    private S3ClassLoader(List<URL> jars) {
+        super(jars.toArray(URL[]::new), S3ClassLoader.class.getClassLoader());
+    }
+
+    /** The same as {@link S3Storage#open}. */
+    public static RepositoryStorage open(
+            RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
+        synchronized (S3ClassLoader.class) {
+            if (opener == null) {
+                opener = load();
+            }
+        }
+        return opener.open(address, environment, location, copies);
+    }
+
+    private static RemoteStorageFactory load() {
+        try {
+            URL own = S3ClassLoader.class.getProtectionDomain().getCodeSource().getLocation();
+            Path libraries = Path.of(own.toURI()).resolveSibling(DIRECTORY);
+            if (!Files.isDirectory(libraries)) {
+                return S3Storage::open; // a class path that has everything, as in tests
+            }
+            List<URL> jars = new ArrayList<>(List.of(own));
+            try (Stream<Path> files = Files.list(libraries)) {
+                for (Path jar : files.sorted().toList()) {
+                    jars.add(jar.toUri().toURL());
+                }
+            }
+            S3ClassLoader loader = new S3ClassLoader(jars);
+            // The SDK finds parts of itself by this.
+            Thread.currentThread().setContextClassLoader(loader);
+            return (RemoteStorageFactory) loader.loadClass(PACKAGE + "S3Opener")
+                    .getDeclaredConstructor()
+                    .newInstance();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (ReflectiveOperationException | URISyntaxException e) {
+            throw new IllegalStateException("the S3 libraries cannot be loaded", e);
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith(PACKAGE)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> known = findLoadedClass(name);
+            return known == null ? findClass(name) : known;
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.TlsSockets;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.ErrorMessages;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.Profile;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Finds region, endpoint and credentials where the AWS command line finds them, and makes a client with them. */
+final class S3ClientFactory {
+    /**
+     * With its repetitions. A lock is trusted for half of the five minutes that it lasts, and what is deleted after that
+     * look takes four requests: so none arrives when somebody else may have taken over.
+     */
+    private static final Duration REQUEST_MAX = Duration.ofSeconds(30);
+
+    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(12);
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(8);
+    private static final String DEFAULT_PROFILE = "default";
+
+    /** Every bucket can be found from there. */
+    private static final String FIRST_REGION = "us-east-1";
+
+    private final S3Address given;
+    private final S3Address address;
+    private final Map<String, String> environment;
+    private final ProfileFile files;
+    private final String profile;
+    private final AwsCredentialsProvider profileReader;
+
+    private S3ClientFactory(S3Address given, Map<String, String> environment) {
+        this.given = given;
+        this.address = given.in(environment);
+        this.environment = environment;
+        this.files = files();
+        this.profile = address.setting(S3Address.PROFILE).orElse(DEFAULT_PROFILE);
+        this.profileReader = ProfileCredentialsProvider.builder()
+                .profileFile(() -> files)
+                .profileName(profile)
+                .build();
+    }
+
+    /** @throws CtlException if a file or a setting cannot be used; nothing is sent yet */
+    static S3Client open(S3Address address, Map<String, String> environment) {
+        try {
+            return new S3ClientFactory(address, environment).client();
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, "S3 cannot be used: " + e.getMessage(), null, e);
+        }
+    }
+
+    private S3Client client() {
+        Optional<URI> endpoint = endpoint().map(URI::create);
+        S3ClientBuilder builder = S3Client.builder()
+                .region(Region.of(address.setting(S3Address.REGION)
+                        .or(() -> property("region"))
+                        .orElse(FIRST_REGION)))
+                .credentialsProvider(credentials())
+                .httpClient(http(endpoint))
+                // Most other stores do not have a name in DNS for each bucket.
+                .forcePathStyle(address.setting(S3Address.PATH_STYLE)
+                        .map(Boolean::parseBoolean)
+                        .orElse(endpoint.isPresent()))
+                // Many other stores know neither the checksums of today nor bodies in signed pieces.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .addPlugin(LegacyMd5Plugin.create()) // for locks on objects
+                .serviceConfiguration(
+                        service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+                .crossRegionAccessEnabled(endpoint.isEmpty())
+                .overrideConfiguration(options -> options.defaultProfileFile(files)
+                        .defaultProfileName(profile)
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy())
+                        .apiCallTimeout(REQUEST_MAX)
+                        .apiCallAttemptTimeout(ATTEMPT_MAX));
+        endpoint.ifPresent(builder::endpointOverride);
+        return builder.build();
+    }
+
+    private ProfileFile files() {
+        ProfileFile.Aggregator all = ProfileFile.aggregator();
+        add(all, S3Address.CREDENTIALS_FILE, ProfileFile.Type.CREDENTIALS);
+        add(all, S3Address.CONFIG_FILE, ProfileFile.Type.CONFIGURATION);
+        return all.build();
+    }
+
+    private void add(ProfileFile.Aggregator all, String setting, ProfileFile.Type type) {
+        Path file = Path.of(address.setting(setting).orElseThrow());
+        if (!Files.exists(file)) {
+            return;
+        }
+        try {
+            all.addFile(ProfileFile.builder().content(file).type(type).build());
+        } catch (RuntimeException e) {
+            throw new CtlException(ExitCode.USAGE, file + " cannot be read: " + ErrorMessages.of(e), null, e);
+        }
+    }
+
+    private Optional<String> property(String name) {
+        return files.profile(profile).flatMap(known -> known.property(name));
+    }
+
+    private Optional<String> endpoint() {
+        Optional<Profile> services = property("services").flatMap(name -> files.getSection("services", name));
+        return address.setting(S3Address.ENDPOINT)
+                .or(() -> services.flatMap(known -> known.property("s3.endpoint_url")))
+                .or(() -> property("endpoint_url"));
+    }
+
+    /** A profile in the address goes before keys in the environment; one in the environment does not. */
+    private AwsCredentialsProvider credentials() {
+        AwsCredentialsProvider ofProfile = this::ofProfile;
+        if (given.setting(S3Address.PROFILE).isPresent()) {
+            requireProfile();
+            return ofProfile;
+        }
+        String key = environment.getOrDefault(S3Address.KEY_VARIABLE, "");
+        if (!key.isBlank()) {
+            String secret = environment.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
+            String token = environment.getOrDefault("AWS_SESSION_TOKEN", "");
+            return StaticCredentialsProvider.create(
+                    token.isBlank()
+                            ? AwsBasicCredentials.create(key, secret)
+                            : AwsSessionCredentials.create(key, secret, token));
+        }
+        if (address.setting(S3Address.PROFILE).isPresent()) {
+            requireProfile();
+        }
+        AwsCredentialsProviderChain.Builder chain = AwsCredentialsProviderChain.builder()
+                .addCredentialsProvider(WebIdentityTokenFileCredentialsProvider.create())
+                .addCredentialsProvider(ofProfile)
+                .addCredentialsProvider(ContainerCredentialsProvider.builder().build());
+        if (!environment.getOrDefault("AWS_EC2_METADATA_DISABLED", "").equalsIgnoreCase("true")) {
+            chain.addCredentialsProvider(
+                    InstanceProfileCredentialsProvider.builder().build());
+        }
+        return chain.build();
+    }
+
+    private AwsCredentials ofProfile() {
+        try {
+            return profileReader.resolveCredentials();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            String remedy = property("login_session").isPresent()
+                    ? "create another profile with this line: credential_process = aws configure"
+                            + " export-credentials --profile " + profile + " --format process"
+                    : "test the profile with the AWS CLI: aws sts get-caller-identity --profile " + profile;
+            throw new CtlException(
+                    ExitCode.ACCESS_DENIED,
+                    "the profile '" + profile + "' provides no credentials: "
+                            + ErrorMessages.of(e).replaceFirst("\\.$", ""),
+                    remedy,
+                    e);
+        }
+    }
+
+    private void requireProfile() {
+        if (files.profile(profile).isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no profile '" + profile + "' in "
+                            + address.setting(S3Address.CREDENTIALS_FILE).orElseThrow() + " or "
+                            + address.setting(S3Address.CONFIG_FILE).orElseThrow(),
+                    "aws configure --profile " + profile);
+        }
+    }
+
+    private SdkHttpClient http(Optional<URI> endpoint) {
+        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder()
+                .scheme(endpoint.map(URI::getScheme).orElse("https")); // which of http_proxy and https_proxy counts
+        Set<String> direct = reachedDirectly(environment);
+        if (!direct.isEmpty()) {
+            proxy.nonProxyHosts(direct);
+        }
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
+                .connectionTimeout(CONNECT_MAX)
+                .socketTimeout(ArchiveTransfer.COMPLETE_MAX) // each request has a time of its own
+                .proxyConfiguration(proxy.build());
+        address.setting(S3Address.CA_FILE).ifPresent(file -> {
+            TrustManager[] authorities = authorities(Path.of(file));
+            http.tlsTrustManagersProvider(() -> authorities);
+        });
+        return http.build();
+    }
+
+    /**
+     * The hosts in {@code no_proxy} with all names below them, as curl reads it, written as the SDK wants them: as
+     * patterns.
+     */
+    static Set<String> reachedDirectly(Map<String, String> environment) {
+        String hosts = environment.getOrDefault("no_proxy", environment.getOrDefault("NO_PROXY", ""));
+        return Arrays.stream(hosts.toLowerCase(Locale.ROOT).split("[,\\s]+"))
+                .map(host -> host.replaceFirst("^\\*?\\.", ""))
+                .filter(host -> !host.isEmpty())
+                .map(host -> host.equals("*") ? ".*" : "(.*\\.)?" + Pattern.quote(host))
+                .collect(Collectors.toSet());
+    }
+
+    private static TrustManager[] authorities(Path file) {
+        try {
+            return TlsSockets.trusting(file);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "the certificate in " + file + " cannot be used: " + ErrorMessages.of(e),
+                    "ca_file must be a PEM file that contains the CA certificate",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,376 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Files of a server, by paths as it understands them; one without a slash in front begins where a login begins. */
+final class SftpClient {
+    private static final int OPEN = 3;
+    private static final int CLOSE = 4;
+    private static final int READ = 5;
+    private static final int WRITE = 6;
+    private static final int LSTAT = 7;
+    private static final int FSTAT = 8;
+    private static final int OPENDIR = 11;
+    private static final int READDIR = 12;
+    private static final int REMOVE = 13;
+    private static final int MKDIR = 14;
+    private static final int RENAME = 18;
+    private static final int EXTENDED = 200;
+
+    private static final int STATUS = 101;
+    private static final int DATA = 103;
+
+    private static final int FOR_READING = 0x1;
+    private static final int FOR_WRITING = 0x2;
+    private static final int CREATE = 0x8;
+    private static final int TRUNCATE = 0x10;
+    private static final int EXCLUSIVE = 0x20;
+
+    private static final String FORCE = "fsync@openssh.com";
+    private static final String LINK = "hardlink@openssh.com";
+    private static final String REPLACE = "posix-rename@openssh.com";
+    private static final String SPACE = "statvfs@openssh.com";
+    private static final String LIMITS = "limits@openssh.com";
+
+    private static final int PRIVATE_FILE = 0600;
+    private static final int PRIVATE_DIRECTORY = 0700;
+
+    /** What every server takes in one piece. */
+    private static final int BLOCK_BYTES = 32 << 10;
+
+    private static final int BLOCK_BYTES_MAX = 255 << 10;
+    /** Files that are open at once. */
+    private static final int HANDLES_MAX = 64;
+
+    private final SftpSession session;
+    private int blockBytes;
+
+    SftpClient(SftpSession session) {
+        this.session = session;
+    }
+
+    boolean isLost() {
+        return session.isLost();
+    }
+
+    private static SftpReply good(SftpReply reply) throws IOException {
+        if (reply.type() == STATUS) {
+            int code = reply.body().getInt();
+            if (code != 0) {
+                throw new SftpException(code, reply.body().hasRemaining() ? reply.text() : "status " + code);
+            }
+        }
+        return reply;
+    }
+
+    /** Waits for the end of a request, and throws if it failed. */
+    static void confirm(PendingSftpRequest request) throws IOException {
+        good(request.await());
+    }
+
+    private SftpReply ask(int type, SftpRequestFields fields) throws IOException {
+        return good(session.send(type, fields).await());
+    }
+
+    private SftpRequestFields extended(String name) {
+        return new SftpRequestFields().text(name);
+    }
+
+    private boolean offers(String extension) throws IOException {
+        return session.extensions().containsKey(extension);
+    }
+
+    /** Whether the server tells when what it took is on its disk. */
+    boolean canForce() throws IOException {
+        return offers(FORCE);
+    }
+
+    /** How much to read or write with one request. */
+    synchronized int blockBytes() throws IOException {
+        if (blockBytes == 0) {
+            blockBytes = BLOCK_BYTES;
+            if (offers(LIMITS)) {
+                ByteBuffer limits = ask(EXTENDED, extended(LIMITS)).body();
+                limits.getLong(); // whole packets
+                long smaller = Math.min(limits.getLong(), limits.getLong());
+                blockBytes = (int) Math.max(BLOCK_BYTES, Math.min(smaller, BLOCK_BYTES_MAX));
+            }
+        }
+        return blockBytes;
+    }
+
+    Optional<SftpDiskSpace> space(String path) throws IOException {
+        if (!offers(SPACE)) {
+            return Optional.empty();
+        }
+        ByteBuffer body = ask(EXTENDED, extended(SPACE).text(path)).body();
+        body.getLong(); // the preferred block
+        long unit = body.getLong();
+        body.getLong();
+        body.getLong();
+        long available = body.getLong();
+        body.getLong();
+        body.getLong();
+        body.getLong();
+        body.getLong();
+        return Optional.of(new SftpDiskSpace(unit * available, (body.getLong() & 1) != 0));
+    }
+
+    /** Of the file itself, not of what a link leads to; empty when there is none. */
+    Optional<SftpAttributes> attributes(String path) throws IOException {
+        try {
+            return SftpAttributes.in(
+                    ask(LSTAT, new SftpRequestFields().text(path)).body());
+        } catch (SftpException e) {
+            if (e.isMissing()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private SftpRequestFields opening(String path, int flags) {
+        SftpRequestFields fields = new SftpRequestFields().text(path).number(flags);
+        return (flags & CREATE) == 0 ? fields.number(0) : fields.number(0x4).number(PRIVATE_FILE);
+    }
+
+    private SftpHandle open(String path, int flags) throws IOException {
+        return new SftpHandle(ask(OPEN, opening(path, flags)).bytes());
+    }
+
+    SftpHandle openForReading(String path) throws IOException {
+        return open(path, FOR_READING);
+    }
+
+    /** @param anew whether what is in it goes */
+    SftpHandle openForWriting(String path, boolean anew) throws IOException {
+        return open(path, FOR_WRITING | CREATE | (anew ? TRUNCATE : 0));
+    }
+
+    PendingSftpRequest write(SftpHandle handle, long offset, byte[] block, int length) {
+        SftpRequestFields head =
+                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length);
+        return session.send(WRITE, head, block, length);
+    }
+
+    PendingSftpRequest read(SftpHandle handle, long offset, int length) {
+        return session.send(
+                READ,
+                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length));
+    }
+
+    /** What a request of {@link #read} brought; empty at the end of the file. */
+    static ByteBuffer content(PendingSftpRequest read) throws IOException {
+        SftpReply reply = read.await();
+        if (reply.type() == DATA) {
+            int length = reply.body().getInt();
+            return reply.body().slice(reply.body().position(), length);
+        }
+        int code = reply.body().getInt();
+        if (code != 1) {
+            throw new SftpException(code, reply.text());
+        }
+        return ByteBuffer.allocate(0);
+    }
+
+    /**
+     * After this, a crash of the server takes nothing away of what it has taken. If it cannot promise that, it is only
+     * asked for a sign of life.
+     */
+    PendingSftpRequest force(SftpHandle handle) throws IOException {
+        return canForce()
+                ? session.sendForcing(EXTENDED, extended(FORCE).bytes(handle.bytes()))
+                : session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
+    }
+
+    PendingSftpRequest close(SftpHandle handle) {
+        return session.send(CLOSE, new SftpRequestFields().bytes(handle.bytes()));
+    }
+
+    private void fill(SftpHandle handle, byte[] content) throws IOException {
+        PendingSftpRequest written = write(handle, 0, content, content.length);
+        PendingSftpRequest forced = force(handle);
+        PendingSftpRequest closed = close(handle);
+        confirm(written);
+        confirm(forced);
+        confirm(closed);
+    }
+
+    /** A small file, which must not exist. */
+    void create(String path, byte[] content) throws IOException {
+        fill(open(path, FOR_WRITING | CREATE | EXCLUSIVE), content);
+    }
+
+    /** @return false when there is no such file */
+    boolean overwrite(String path, byte[] content) throws IOException {
+        try {
+            fill(open(path, FOR_WRITING), content);
+            return true;
+        } catch (SftpException e) {
+            if (e.isMissing()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Small files, as far as they exist. They are asked for together, so that a distant server is not slow. */
+    Map<String, byte[]> read(List<String> paths, int bytesMax) throws IOException {
+        Map<String, byte[]> contents = new HashMap<>();
+        for (int from = 0; from < paths.size(); from += HANDLES_MAX) {
+            readAtOnce(paths.subList(from, Math.min(from + HANDLES_MAX, paths.size())), bytesMax, contents);
+        }
+        return contents;
+    }
+
+    private record OpenFile(String path, SftpHandle handle, PendingSftpRequest attributes, PendingSftpRequest start) {}
+
+    private void readAtOnce(List<String> paths, int bytesMax, Map<String, byte[]> contents) throws IOException {
+        List<PendingSftpRequest> opening = paths.stream()
+                .map(path -> session.send(OPEN, opening(path, FOR_READING)))
+                .toList();
+        List<OpenFile> opened = new ArrayList<>();
+        SftpException refused = null;
+        for (int i = 0; i < paths.size(); i++) {
+            try {
+                SftpHandle handle = new SftpHandle(good(opening.get(i).await()).bytes());
+                PendingSftpRequest attributes = session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
+                opened.add(new OpenFile(paths.get(i), handle, attributes, read(handle, 0, BLOCK_BYTES)));
+            } catch (SftpException e) {
+                refused = e.isMissing() ? refused : e;
+            }
+        }
+        try {
+            for (OpenFile each : opened) {
+                contents.put(each.path(), whole(each, bytesMax));
+            }
+        } finally {
+            opened.forEach(each -> close(each.handle()));
+        }
+        if (refused != null) {
+            throw refused;
+        }
+    }
+
+    private byte[] whole(OpenFile file, int bytesMax) throws IOException {
+        long size = SftpAttributes.in(good(file.attributes().await()).body())
+                .map(SftpAttributes::sizeBytes)
+                .orElse(0L);
+        if (size > bytesMax) {
+            throw new IOException(file.path() + " is unexpectedly large: " + size + " bytes");
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ByteBuffer block = content(file.start());
+        while (block.hasRemaining()) {
+            bytes.write(block.array(), block.arrayOffset() + block.position(), block.remaining());
+            block = bytes.size() < size ? content(read(file.handle(), bytes.size(), BLOCK_BYTES)) : block.limit(0);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** What is in a directory, by name. */
+    Map<String, SftpAttributes> list(String path) throws IOException {
+        SftpHandle handle =
+                new SftpHandle(ask(OPENDIR, new SftpRequestFields().text(path)).bytes());
+        Map<String, SftpAttributes> found = new HashMap<>();
+        List<String> bare = new ArrayList<>();
+        try {
+            while (true) {
+                SftpReply reply = session.send(READDIR, new SftpRequestFields().bytes(handle.bytes()))
+                        .await();
+                if (reply.type() == STATUS) {
+                    if (reply.body().getInt(reply.body().position()) != 1) {
+                        good(reply);
+                    }
+                    break;
+                }
+                for (int left = reply.body().getInt(); left > 0; left--) {
+                    String name = reply.text();
+                    reply.bytes(); // the same as ls -l prints it
+                    SftpAttributes.in(reply.body()).ifPresentOrElse(its -> found.put(name, its), () -> bare.add(name));
+                }
+            }
+        } finally {
+            close(handle);
+        }
+        for (String name : bare) {
+            attributes(path + "/" + name).ifPresent(its -> found.put(name, its));
+        }
+        found.keySet().removeAll(List.of(".", ".."));
+        return found;
+    }
+
+    /** @return false when there was none */
+    boolean remove(String path) throws IOException {
+        try {
+            ask(REMOVE, new SftpRequestFields().text(path));
+            return true;
+        } catch (SftpException e) {
+            if (e.isMissing()) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    void makeDirectory(String path) throws IOException {
+        ask(MKDIR, new SftpRequestFields().text(path).number(0x4).number(PRIVATE_DIRECTORY));
+    }
+
+    /** Whether a file can get a second name, which is how it gets one without taking it from another. */
+    boolean canLink() throws IOException {
+        return offers(LINK);
+    }
+
+    void link(String path, String second) throws IOException {
+        ask(EXTENDED, extended(LINK).text(path).text(second));
+    }
+
+    /** Fails if the new name is taken, as far as the server keeps to the protocol. */
+    void rename(String from, String to) throws IOException {
+        ask(RENAME, new SftpRequestFields().text(from).text(to));
+    }
+
+    /** In place of what has the new name; without a moment in between, if the server can do that. */
+    void replace(String from, String to) throws IOException {
+        if (offers(REPLACE)) {
+            ask(EXTENDED, extended(REPLACE).text(from).text(to));
+            return;
+        }
+        try {
+            rename(from, to);
+        } catch (SftpException taken) {
+            remove(to);
+            rename(from, to);
+        }
+    }
+
+    /** Makes new, changed and removed names last, as far as the server can do that with directories. */
+    void forceDirectory(String path) throws IOException {
+        if (!canForce()) {
+            return;
+        }
+        SftpHandle handle;
+        try {
+            handle = openForReading(path);
+        } catch (SftpException notAFileThere) {
+            return;
+        }
+        PendingSftpRequest forced = force(handle);
+        close(handle);
+        try {
+            confirm(forced);
+        } catch (SftpException e) {
+            if (!e.isUnsupported()) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.host.SshLogin;
+import io.raftkv.ctl.base.output.CtlException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What {@code sftp://user@host:port/path?ssh_config=FILE&identity=FILE} means.
+ *
+ * @param directory as the server understands it: relative to where a login begins, unless it starts with a slash
+ */
+public record SftpLocation(RepositoryAddress address, SshLogin login, String directory) {
+    public static final String SCHEME = "sftp";
+
+    private static final String CONFIGURATION = "ssh_config";
+    private static final String IDENTITY = "identity";
+    private static final String HOME = "~/";
+    private static final Pattern PLACE =
+            Pattern.compile("((?:[^/\\s]+@)?(?:\\[[0-9A-Fa-f:.%]+]|[^-:@/\\s\\[][^:@/\\s]*)(:\\d{1,5})?)(/.*)?");
+    /** What ssh takes as it is. In an address it would decode other characters. */
+    private static final Pattern PLAIN_LOGIN = Pattern.compile("[^:%\\[]+");
+
+    /**
+     * @param environment of this process: under sudo, the home directory that it names may be another user's
+     * @throws CtlException {@link ExitCode#USAGE} if it means nothing
+     */
+    public static SftpLocation of(RepositoryAddress address, Map<String, String> environment) {
+        Matcher place = PLACE.matcher(address.place());
+        if (!place.matches()) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    "'" + address + "' is not a valid SFTP address",
+                    "e.g. sftp://backup@host/srv/raftkv, or with a port: sftp://backup@host:2222/srv/raftkv");
+        }
+        Map<String, String> settings = settings(address, environment);
+        String login = PLAIN_LOGIN.matcher(place.group(1)).matches()
+                ? place.group(1)
+                : "ssh://" + place.group(1).replaceAll("@(?=.*@)", "%40");
+        return new SftpLocation(
+                address,
+                new SshLogin(
+                        address.key(),
+                        login,
+                        Optional.ofNullable(settings.get(CONFIGURATION)).map(Path::of),
+                        Optional.ofNullable(settings.get(IDENTITY)).map(Path::of)),
+                directory(address, place.group(3)));
+    }
+
+    private static String directory(RepositoryAddress address, String path) {
+        if (path == null) {
+            return ".";
+        }
+        String plain;
+        try {
+            plain = RepositoryAddress.decoded(path).replaceAll("^/+", "/");
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(
+                    ExitCode.USAGE, "'" + address + "': a percent sign in an address must be encoded as %25", null, e);
+        }
+        return plain.equals("/~") ? "." : plain.startsWith("/" + HOME) ? plain.substring(1 + HOME.length()) : plain;
+    }
+
+    /** Files by their full names: an address is used from many directories. */
+    private static Map<String, String> settings(RepositoryAddress address, Map<String, String> environment) {
+        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        Map<String, String> settings = new LinkedHashMap<>();
+        try {
+            settings.putAll(address.settings());
+        } catch (IllegalArgumentException e) {
+            throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
+        }
+        for (Map.Entry<String, String> each : settings.entrySet()) {
+            if (!List.of(CONFIGURATION, IDENTITY).contains(each.getKey())) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        "unknown setting '" + each.getKey() + "' in the " + SCHEME + ":// repository address",
+                        "the supported settings are " + CONFIGURATION + "=FILE and " + IDENTITY + "=FILE");
+            }
+            String file = each.getValue().startsWith(HOME)
+                    ? Path.of(home, each.getValue().substring(HOME.length())).toString()
+                    : each.getValue();
+            if (!file.startsWith("/")) {
+                throw new CtlException(
+                        ExitCode.USAGE,
+                        each.getKey() + "=" + file + " in the repository address must be an absolute path",
+                        each.getKey() + "=" + Path.of(file).toAbsolutePath().normalize());
+            }
+            each.setValue(file);
+        }
+        return settings;
+    }
+
+    /**
+     * The same place for later runs, which have another home and none of this environment.
+     *
+     * @throws CtlException if a file that it names cannot be read
+     */
+    public static RepositoryAddress lasting(RepositoryAddress address, Map<String, String> environment) {
+        Map<String, String> settings = settings(address, environment);
+        String configuration = environment.getOrDefault(Hosts.SSH_CONFIG, "");
+        if (!configuration.isBlank()) {
+            settings.putIfAbsent(
+                    CONFIGURATION,
+                    Path.of(configuration).toAbsolutePath().normalize().toString());
+        }
+        settings.forEach((name, file) -> {
+            if (!Files.isReadable(Path.of(file))) {
+                throw new CtlException(ExitCode.NOT_FOUND, name + ": there is no readable file " + file);
+            }
+        });
+        return new RepositoryAddress(address.key()
+                + settings.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                        .collect(Collectors.joining("&", settings.isEmpty() ? "" : "?", "")));
+    }
+
+    private static String encoded(String value) {
+        return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftkv.ctl.service.rolling;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Quorum;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Whether a cluster goes on serving while one of its nodes is stopped, restarted, drained or upgraded. */
+public final class QuorumSafetyCheck {
+    private QuorumSafetyCheck() {}
+
+    /** @return what speaks against it, in words */
+    public static Optional<String> refusal(ClusterStatus status, String node) {
+        Optional<NodeStatus> away = status.node(node);
+        if (away.isEmpty()) {
+            return Optional.of("there is no node '" + node + "'");
+        }
+        if (!status.hasLeader()) {
+            return Optional.of("there is no leader");
+        }
+        if (!away.get().isVoter()) {
+            return Optional.empty();
+        }
+        Quorum quorum = new Quorum(status.voters());
+        long others = status.others(node, NodeStatus::isAble);
+        if (!quorum.isReachedBy(others)) {
+            return Optional.of("without " + node + " the cluster would lose quorum: it needs " + quorum.majority()
+                    + " of its " + status.voters() + (status.voters() == 1 ? " voter" : " voters") + ", and "
+                    + (others == 0 ? "none" : "only " + others) + " would be left" + missing(status, node));
+        }
+        return isAlone(status, node)
+                ? Optional.of("all other voters are drained: without " + node + " no node would serve clients")
+                : Optional.empty();
+    }
+
+    /** Who of the others does not count, and why. */
+    private static String missing(ClusterStatus status, String node) {
+        String reasons = status.nodes().stream()
+                .filter(each -> each.isVoter() && !each.isAble() && !each.id().equals(node))
+                .map(each -> each.id() + " " + reason(each))
+                .collect(Collectors.joining(", "));
+        return reasons.isEmpty() ? "" : " (" + reasons + ")";
+    }
+
+    private static String reason(NodeStatus voter) {
+        if (!voter.isUp()) {
+            return "is down";
+        }
+        if (!voter.votes()) {
+            return "is reachable but does not vote";
+        }
+        return voter.lag() == null ? "does not report its replication lag" : "is " + voter.lag() + " entries behind";
+    }
+
+    /**
+     * Whether what speaks against it may pass by itself: an election, or others that are only behind while many write.
+     */
+    public static boolean mayPass(ClusterStatus status, String node) {
+        Quorum quorum = new Quorum(status.voters());
+        return quorum.isReachedBy(status.others(node, NodeStatus::votes))
+                && !(status.hasLeader() && quorum.isReachedBy(status.others(node, NodeStatus::isAble)));
+    }
+
+    /** Whether no other voter could lead in its place. */
+    public static boolean isAlone(ClusterStatus status, String node) {
+        return status.others(node, each -> each.isAble() && !each.isDraining()) == 0;
+    }
+
+    /**
+     * Waits for what passes by itself, such as an election.
+     *
+     * @param outageAccepted whether the operator wants it also where one or two voters leave no choice
+     * @throws CtlException {@link ExitCode#REFUSED} when it does not pass
+     */
+    static void require(Cluster cluster, String node, boolean outageAccepted) {
+        cluster.patience()
+                .until(
+                        cluster.patience().agreement(),
+                        () -> {
+                            ClusterStatus status = cluster.status();
+                            return refusal(status, node)
+                                    .filter(words -> !outageAccepted || !isAcceptable(status, node))
+                                    .map(UnmetCondition::new);
+                        },
+                        words -> {},
+                        words -> new CtlException(
+                                ExitCode.REFUSED, node + " was not changed: " + words, "raftkvctl status"));
+    }
+
+    /** With two voters the other one has to be there: it could not be told what became of this one otherwise. */
+    private static boolean isAcceptable(ClusterStatus status, String node) {
+        return status.needs(node)
+                && status.hasLeader()
+                && status.others(node, NodeStatus::isAble) == status.voters() - 1;
+    }
+}

@@ -1,0 +1,108 @@
+package io.raftkv.ctl.service.rolling;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.access.WhoAmIResponse;
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Parallel;
+import io.raftkv.ctl.base.output.CtlException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** What a node would lose with its process, or would find changed by somebody else when it starts again. */
+final class RestartSafetyCheck {
+    private static final Set<String> FILES_GONE = Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
+    private static final String JWT_SECRET = "auth.jwt_secret";
+    private static final List<String> SECRETS = List.of(JWT_SECRET, "auth.cluster_token");
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final String SECOND = "_also";
+
+    private RestartSafetyCheck() {}
+
+    /** @throws CtlException when one of these nodes must not be restarted */
+    static void require(
+            Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
+        List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
+        List<NodeStatus> chosen =
+                up.stream().filter(node -> ids.contains(node.id())).toList();
+        chosen.forEach(RestartSafetyCheck::requireFiles);
+        if (!hasToken.getAsBoolean()) {
+            return;
+        }
+        List<ConfigResponse> running = Parallel.each(up, node -> settingsOf(client, node)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        List<ConfigResponse> closed = running.stream()
+                .filter(now -> ids.contains(now.nodeId()) && now.file() != null)
+                .filter(now -> now.value("auth.enabled").equals(Optional.of("true")))
+                .toList();
+        Parallel.each(closed, now -> cluster.node(now.nodeId()).software().settings(now.file()))
+                .forEach(next -> next.ifPresent(settings -> {
+                    requireSecrets(settings, running);
+                    requireOwnToken(client, settings);
+                }));
+    }
+
+    /** Empty for a node that does not tell: it may be the very one that needs a restart. */
+    private static Optional<ConfigResponse> settingsOf(AgentClient client, NodeStatus node) {
+        try {
+            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
+        } catch (CtlException silent) {
+            return Optional.empty();
+        }
+    }
+
+    private static void requireFiles(NodeStatus node) {
+        for (HealthProblem problem : node.problems()) {
+            if (FILES_GONE.contains(problem.code())) {
+                throw new CtlException(ExitCode.REFUSED, problem.message(), problem.remedy());
+            }
+        }
+    }
+
+    /** A node whose secret was wrong, and is put right, fits the others: that restart is let through. */
+    static void requireSecrets(ConfigResponse next, List<ConfigResponse> running) {
+        for (String key : SECRETS) {
+            boolean fits = running.stream()
+                    .anyMatch(node -> takes(next, key, node.value(key)) && takes(node, key, next.value(key)));
+            if (!fits) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        next.nodeId() + " would start with a different " + key
+                                + " than the cluster uses, so nodes and clients would fail to authenticate",
+                        "rotate it in three rolling restarts, so that both values are valid in"
+                                + " between: raftkvctl runbook show secret");
+            }
+        }
+    }
+
+    /** The operation would lose its own access half way. */
+    private static void requireOwnToken(AgentClient client, ConfigResponse next) {
+        if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(client)) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
+                    "raftkvctl login --host " + next.nodeId());
+        }
+    }
+
+    private static boolean isSignedWithSecondSecret(AgentClient client) {
+        try {
+            WhoAmIResponse who = client.whoAmI();
+            return who.kind().equals("jwt") && who.superseded();
+        } catch (CtlException ofAnEarlierVersion) {
+            return false;
+        }
+    }
+
+    private static boolean takes(ConfigResponse node, String key, Optional<String> secret) {
+        return secret.equals(node.value(key)) || secret.isPresent() && secret.equals(node.value(key + SECOND));
+    }
+}

@@ -1,0 +1,191 @@
+package io.raftkv.ctl.service.rolling;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.HumanDuration;
+import io.raftkv.ctl.base.output.Output;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Nodes changed one after another while the cluster serves, as a journal has it: a restart, another program, another
+ * configuration. What is different is a {@link NodeUpdate}.
+ *
+ * @param cluster name of the context
+ * @param epoch of the cluster when it began: a node that comes back in another one is not the cluster's any more
+ * @param outageAccepted whether the operator said yes to a cluster of one or two voters that does not serve meanwhile
+ * @param nodes in the order in which they are changed
+ */
+public record RollingUpdate(
+        String cluster, String clusterId, long epoch, boolean outageAccepted, List<RollingUpdateTarget> nodes) {
+    public RollingUpdate {
+        nodes = List.copyOf(nodes);
+    }
+
+    /**
+     * Of these nodes, as the cluster is now.
+     *
+     * @throws CtlException when the first of them could not be touched
+     */
+    public static RollingUpdate plan(
+            String context,
+            Cluster cluster,
+            AgentClient client,
+            BooleanSupplier hasToken,
+            ClusterStatus status,
+            List<String> ids) {
+        if (status.clusterId() == null || !status.hasLeader()) {
+            throw withoutLeader(context, status);
+        }
+        ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
+        RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
+        List<RollingUpdateTarget> nodes = order(status, ids).stream()
+                .map(node -> RestartTracker.asItsServiceSays(cluster, node))
+                .toList();
+        boolean outage = ids.stream().anyMatch(status::needs);
+        RollingUpdateTarget first = nodes.get(0);
+        if ((first.bootId() != null || first.hung()) && !outage) {
+            QuorumSafetyCheck.refusal(status, first.id()).ifPresent(refusal -> {
+                throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl status");
+            });
+        }
+        return new RollingUpdate(context, status.clusterId(), status.epoch(), outage, nodes);
+    }
+
+    private static CtlException withoutLeader(String context, ClusterStatus status) {
+        List<String> silent = status.nodes().stream()
+                .filter(node -> !node.isUp())
+                .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
+                .toList();
+        return new CtlException(
+                ExitCode.REFUSED,
+                silent.isEmpty()
+                        ? context + " has no leader: a restarted node would not be able to serve"
+                        : context + " has no reachable leader, so a restarted node would not be able to serve. "
+                                + String.join("; ", silent),
+                "raftkvctl status; without a leader, use raftkvctl node stop and raftkvctl node start (runbook"
+                        + " page restart)");
+    }
+
+    /** @throws CtlException when one of them is no member, or keeps its boot id to itself */
+    static List<RollingUpdateTarget> order(ClusterStatus status, List<String> ids) {
+        return ids.stream()
+                .map(status::require)
+                .map(node -> member(status, node))
+                .sorted(Comparator.comparingInt(RollingUpdateTarget::rank).thenComparing(RollingUpdateTarget::id))
+                .toList();
+    }
+
+    private static RollingUpdateTarget member(ClusterStatus status, NodeStatus node) {
+        if (node.suffrage() == null) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " is not a member of the cluster, according to its agents",
+                    "raftkvctl status; if no agent can reach the node: raftkvctl node start " + node.id());
+        }
+        if (node.isUp() && node.bootId() == null) {
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    node.id() + " does not report its boot ID, which is needed to detect a restart",
+                    "use a token that may read /stats: --token-file FILE; or restart an agent of an older version with"
+                            + " node stop and node start");
+        }
+        return new RollingUpdateTarget(
+                node.id(), node.bootId(), node.isVoter(), node.id().equals(status.leader()), node.isHung());
+    }
+
+    /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
+    public static List<String> chosen(String context, Output output, ClusterStatus status, List<String> only) {
+        only.forEach(status::require);
+        if (status.verdict() == ClusterVerdict.UNREACHABLE) {
+            throw withoutLeader(context, status);
+        }
+        List<String> ids = new ArrayList<>();
+        for (NodeStatus node : status.nodes()) {
+            if (only.isEmpty() && node.suffrage() == null) {
+                output.warn(node.id() + " is not a member of the cluster and is skipped");
+            } else if (only.isEmpty() || only.contains(node.id())) {
+                ids.add(node.id());
+            }
+        }
+        return ids;
+    }
+
+    /** As a journal has it. */
+    public static RollingUpdate of(JsonNode json) {
+        return Procedure.readParameters(json, RollingUpdate.class);
+    }
+
+    public JsonNode toJson() {
+        return Json.mapper().valueToTree(this);
+    }
+
+    /** In the order in which they are changed. */
+    public List<String> ids() {
+        return nodes.stream().map(RollingUpdateTarget::id).toList();
+    }
+
+    /** A step for each node. */
+    public List<Step> steps(Cluster live, NodeUpdate edit) {
+        List<RestartTracker> lives =
+                nodes.stream().map(node -> new RestartTracker(live, this, node)).toList();
+        List<Step> steps = new ArrayList<>();
+        Set<String> before = new HashSet<>();
+        for (int i = 0; i < lives.size(); i++) {
+            RollingUpdateTarget node = nodes.get(i);
+            steps.add(new RollingUpdateStep(
+                    node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.words(node),
+                    live,
+                    lives.get(i),
+                    lives.subList(i + 1, lives.size()),
+                    Set.copyOf(before),
+                    edit,
+                    outageAccepted));
+            before.add(node.id());
+        }
+        return steps;
+    }
+
+    public List<String> consequences(NodeUpdate edit) {
+        return consequences(edit.trial());
+    }
+
+    /** @param trial see {@link NodeUpdate#trial} */
+    public List<String> consequences(Duration trial) {
+        List<String> words = new ArrayList<>();
+        if (outageAccepted) {
+            words.add("OUTAGE: " + cluster
+                    + " has too few voters to keep quorum during a restart; while a voter is down, writes fail"
+                    + " and only stale reads succeed");
+        } else {
+            words.add("the other nodes keep serving; this is checked before each restart");
+            words.add("writes pause for a moment while leadership is transferred");
+        }
+        if (!trial.isZero()) {
+            words.add(
+                    "each node must stay healthy for " + HumanDuration.of(trial) + " before the next node is changed");
+            words.add("if a node is unhealthy, it is rolled back and the operation stops");
+        }
+        return words;
+    }
+
+    /** Where a cluster has to do without a leader meanwhile, nobody can say whether the lease is in force. */
+    public LeasePolicy lease() {
+        return new LeasePolicy(step -> !outageAccepted, true, true);
+    }
+}

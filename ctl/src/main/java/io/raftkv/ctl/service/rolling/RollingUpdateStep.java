@@ -1,0 +1,181 @@
+package io.raftkv.ctl.service.rolling;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.client.Deadline;
+import io.raftkv.ctl.base.cluster.Cluster;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.cluster.Timeouts;
+import io.raftkv.ctl.base.cluster.UnmetCondition;
+import io.raftkv.ctl.base.host.LogQuery;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.util.ErrorMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * One node changed while the others serve: drained, stopped, edited, started, and watched. A node that does not do well
+ * with what is new gets back what it had, and the operation ends there.
+ *
+ * @param later the nodes that come after this one
+ * @param before the nodes that were changed already: see {@link NodeUpdate#favoursLeading}
+ */
+record RollingUpdateStep(
+        String name,
+        Cluster cluster,
+        RestartTracker life,
+        List<RestartTracker> later,
+        Set<String> before,
+        NodeUpdate edit,
+        boolean outageAccepted)
+        implements Step {
+    /** The level, in both formats of the agent's log. */
+    private static final Pattern ERROR = Pattern.compile(" ERROR |\"level\":\"ERROR\"");
+
+    private static final int LINES_MAX = 2000;
+
+    private String id() {
+        return life.id();
+    }
+
+    /** Once a later node was touched, this step was done: while that node is away, this one may miss a leader. */
+    @Override
+    public boolean isProven() {
+        return edit.isMade(id())
+                && life.stage() == RestartStage.AFTER
+                && (later.stream().anyMatch(RestartTracker::isTouched) || life.isBack());
+    }
+
+    @Override
+    public void requireReady() {
+        if (life.stage() == RestartStage.BEFORE) {
+            QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+        }
+    }
+
+    @Override
+    public void act(ProgressListener listener) {
+        try {
+            if (!edit.isMade(id()) || life.stage() == RestartStage.BEFORE) {
+                edit.prepare(id());
+                stop(listener);
+                edit.make(id());
+            }
+            life.bringBack(listener::note);
+            if (!edit.trial().isZero()) {
+                watch(listener);
+            }
+        } catch (RuntimeException failure) {
+            throw takenBack(listener, failure);
+        }
+    }
+
+    private void stop(ProgressListener listener) {
+        if (life.isDown()) {
+            return;
+        }
+        listener.note("checking that the cluster keeps quorum without this node");
+        QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+        if (isUp()) {
+            new NodeDrain(cluster, id(), edit.favoursLeading() ? before : Set.of()).run(listener::note);
+            QuorumSafetyCheck.require(cluster, id(), outageAccepted);
+        }
+        listener.note("its service is stopping");
+        life.node().service().stop(cluster.patience().stop());
+    }
+
+    private boolean isUp() {
+        return cluster.status().node(id()).filter(NodeStatus::isUp).isPresent();
+    }
+
+    private void watch(ProgressListener listener) {
+        Timeouts patience = cluster.patience();
+        Deadline end = Deadline.in(edit.trial());
+        Deadline patienceEnds = Deadline.in(patience.progress().plus(edit.trial()));
+        while (!end.isOver()) {
+            listener.note("checking that the node stays healthy");
+            Optional<UnmetCondition> missing = life.missing(cluster.status());
+            if (missing.isPresent() && patienceEnds.isOver()) {
+                throw new CtlException(
+                        ExitCode.TIMEOUT,
+                        id() + " did not stay healthy: " + missing.get().words(),
+                        remedy());
+            }
+            if (missing.isPresent()) {
+                life.bringBack(listener::note);
+                end = Deadline.in(edit.trial());
+            }
+            end.pause(patience.look());
+        }
+        edit.require(id());
+        requireNoErrors();
+    }
+
+    private String remedy() {
+        return "raftkvctl node logs " + id();
+    }
+
+    private void requireNoErrors() {
+        Optional<Long> uptime = cluster.status().node(id()).map(NodeStatus::uptimeSeconds);
+        if (uptime.isEmpty()) {
+            return;
+        }
+        LogQuery sinceItsStart = new LogQuery(Optional.of(Duration.ofSeconds(uptime.get() + 1)), LINES_MAX, false);
+        String[] first = new String[1];
+        life.node().service().log(sinceItsStart, line -> {
+            if (first[0] == null && ERROR.matcher(line).find()) {
+                first[0] = line;
+            }
+        });
+        if (first[0] != null) {
+            throw new CtlException(
+                    ExitCode.FAILURE, id() + " has logged an error since it started: " + first[0], remedy());
+        }
+    }
+
+    private RuntimeException takenBack(ProgressListener listener, RuntimeException failure) {
+        boolean altered = !edit.isTakenBack(id());
+        if (!altered && edit.isMade(id()) && !life.isAsBefore()) {
+            return failure; // it has had nothing else, so another start would be the same
+        }
+        String reason = ErrorMessages.of(failure);
+        try {
+            restore(listener);
+        } catch (RuntimeException second) {
+            failure.addSuppressed(second);
+            return failure;
+        }
+        if (!altered) {
+            return failure;
+        }
+        return new CtlException(
+                ExitCode.ROLLED_BACK,
+                id() + " was unhealthy after '" + name + "' and was rolled back: " + reason,
+                remedy() + "; nodes that were changed earlier keep the change until you roll back the operation",
+                failure);
+    }
+
+    private void restore(ProgressListener listener) {
+        if (!edit.isTakenBack(id())) {
+            stop(listener);
+            listener.note("rolling back the node");
+            edit.takeBack(id());
+        }
+        if (!life.isAsBefore()) {
+            life.bringBack(listener::note);
+        } else if (isUp()) {
+            life.node().undrain();
+        }
+    }
+
+    @Override
+    public UndoResult undo(ProgressListener listener) {
+        restore(listener);
+        return UndoResult.UNDONE;
+    }
+}

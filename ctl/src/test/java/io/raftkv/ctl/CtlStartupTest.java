@@ -1,0 +1,112 @@
+package io.raftkv.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.host.HostCommand;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** What happens to arguments before any command sees them. */
+final class CtlStartupTest {
+    @TempDir
+    private Path home;
+
+    /** ssh forwards the name of the caller's locale, whether or not it exists on this machine. */
+    @ParameterizedTest
+    @ValueSource(strings = {"src/main/dist/bin/raftkvctl", "../agent/src/main/dist/bin/raftkv-agent"})
+    void shouldStartJavaInUtf8WhateverTheLocaleOfTheCaller(String launcher) throws Exception {
+        Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$LC_ALL $LANGUAGE\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        Path installed = Files.copy(Path.of(launcher), home.resolve("bin/launcher"));
+        Files.copy(
+                Path.of("../agent/core/src/main/dist/lib/launcher.sh"),
+                Files.createDirectories(home.resolve("lib")).resolve("launcher.sh"));
+        ProcessBuilder builder = new ProcessBuilder("sh", installed.toString(), "--version").redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", home.toString());
+        builder.environment().put("LC_ALL", "xx_XX.UTF-8");
+        builder.environment().put("LANGUAGE", "de");
+
+        Process process = builder.start();
+        String seen = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(process.waitFor()).isZero();
+        assertThat(seen).endsWith("C.UTF-8 C\n");
+    }
+
+    /** Annotations alone have the texts for help. */
+    @Test
+    void shouldRunACommandWithoutReadingItsAnnotations() {
+        CommandLine line = CommandTree.toRun(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
+
+        CommandLine get = line.getSubcommands().get("kv").getSubcommands().get("get");
+        assertThat(get.getCommandSpec().findOption("--stale").description()).isEmpty();
+    }
+
+    @Test
+    void shouldMakeNoTableThatLosesSomethingOfACommand() {
+        assertThatThrownBy(() -> CommandModelGenerator.of(CommandSpec.forAnnotatedObject(new Unusual())))
+                .hasMessageContaining("--fast negatable true");
+    }
+
+    @Command(name = "unusual")
+    static final class Unusual {
+        @Option(names = "--fast", negatable = true)
+        boolean fast;
+    }
+
+    /** A command that fails early would leave its classes out of the archive, and nobody would notice. */
+    @Test
+    void shouldRehearseEveryCommandToItsEnd() {
+        CtlRun run = CtlRun.with(home).run(CliTrainingRun.WORD, home.toString());
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
+    }
+
+    /** Java reads each such character as U+FFFD, so several keys would become one. */
+    @Test
+    void shouldRefuseWhatIsNotUtf8AndStillReachKeysThatWereWrittenSo() throws Exception {
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            cluster.put(Bytes.utf8("\uFFFD"), new byte[] {'1'});
+            CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
+
+            CtlRun put = setup.run("kv", "put", "\uFFFD", "secret");
+            CtlRun value = setup.run("kv", "put", "k", "secret\uFFFD");
+            CtlRun get = setup.run("kv", "get", "--key-base64", "77+9");
+
+            assertThat(put.code()).isEqualTo(ExitCode.USAGE);
+            assertThat(put.err())
+                    .startsWith("error: argument 3 is not valid UTF-8\n")
+                    .contains("--key-base64");
+            assertThat(value.err()).contains("argument 4").doesNotContain("secret");
+            assertThat(get.out()).isEqualTo("1");
+            assertThat(cluster.value("\uFFFD")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void shouldNotLetAProgramLookForAFileWhoseNameWasLost() {
+        assertThatThrownBy(() -> HostCommand.of("rm", "/data/\uFFFD"))
+                .isInstanceOf(CtlException.class)
+                .hasMessageContaining("not valid UTF-8");
+    }
+}

@@ -1,0 +1,248 @@
+package io.raftkv.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.disk.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+
+/**
+ * Whichever Java a machine has, and whoever made its archives of loaded classes: what comes out of the programs is theirs
+ * alone. Others read it, raftkvctl itself among them, and cron mails what is left.
+ */
+final class JdkCompatibilityIT {
+    private static final Path CTL = Path.of("target/dist").toAbsolutePath();
+    private static final Path AGENT =
+            Path.of("../agent/target/dist").toAbsolutePath().normalize();
+
+    @TempDir
+    private Path home;
+
+    private Path java;
+    private String options = "";
+
+    /** Those of this machine, and those that packaging/prerequisites has added. */
+    static List<Path> javas() throws IOException {
+        List<Path> found = new ArrayList<>();
+        Path added = Path.of(System.getProperty("user.home"), ".cache/raftkv/java");
+        for (Path directory : List.of(Path.of("/usr/lib/jvm"), added)) {
+            if (Files.isDirectory(directory)) {
+                try (Stream<Path> entries = Files.list(directory)) {
+                    entries.map(entry -> Files.exists(entry.resolve("lib/jvm")) ? entry.resolve("lib/jvm") : entry)
+                            .filter(candidate -> Files.isExecutable(candidate.resolve("bin/java")))
+                            .filter(candidate -> !Files.isSymbolicLink(candidate))
+                            .filter(candidate -> !isTooOld(candidate))
+                            .forEach(found::add);
+                }
+            }
+        }
+        System.out.println("every Java: " + found);
+        return found;
+    }
+
+    private static boolean isTooOld(Path java) {
+        Path release = java.resolve("release");
+        try {
+            return Files.exists(release) && Files.readString(release).matches("(?s).*JAVA_VERSION=\"(1\\.|9|1[0-6]).*");
+        } catch (IOException e) {
+            throw new java.io.UncheckedIOException(e);
+        }
+    }
+
+    @BeforeEach
+    void copyPrograms() throws IOException {
+        // Links, but for the launchers, which look for their files beside themselves.
+        for (Path dist : List.of(CTL, AGENT)) {
+            Path copy = copyOf(dist);
+            Files.createDirectories(copy.resolve("lib"));
+            Files.createDirectories(copy.resolve("bin"));
+            try (Stream<Path> files = Files.list(dist.resolve("lib"))) {
+                for (Path file :
+                        (Iterable<Path>) files.filter(each -> !each.toString().matches(".*\\.(jsa|aot)"))::iterator) {
+                    Files.createSymbolicLink(copy.resolve("lib").resolve(file.getFileName()), file);
+                }
+            }
+            String program = dist.equals(CTL) ? "raftkvctl" : "raftkv-agent";
+            Files.copy(dist.resolve("bin").resolve(program), copy.resolve("bin").resolve(program));
+        }
+        Files.createSymbolicLink(copyOf(AGENT).resolve("native"), AGENT.resolve("native"));
+    }
+
+    private Path ctlArchive() throws Exception {
+        return Path.of(ctl("__archive").strip());
+    }
+
+    private Path copyOf(Path dist) {
+        return home.resolve(dist.equals(CTL) ? "ctl" : "agent");
+    }
+
+    @AfterEach
+    void stopPlayground() throws Exception {
+        ctl("playground", "stop");
+    }
+
+    @ParameterizedTest
+    @MethodSource("javas")
+    void shouldSayNothingThatIsNotItsOwn(Path found) throws Exception {
+        java = found;
+        requireQuietStart();
+        Files.writeString(ctlArchive(), "made by another Java");
+        Files.writeString(copyOf(AGENT).resolve("lib/raftkv-agent.jsa"), "made by another Java");
+        requireQuietStart();
+
+        ctl("playground", "start", "--nodes", "1");
+        ctl("kv", "put", "key", "value");
+        ctl("backup", "create", "backup.tar.gz");
+        ctl("restore", "run", "backup.tar.gz", "--data-dir", "restored", "--yes");
+        ctl("backup", "drill", "backup.tar.gz");
+        assertThat(Json.mapper()
+                        .readTree(ctl("data", "hash", "restored", "-o", "json"))
+                        .isObject())
+                .isTrue();
+        try (Stream<Path> files = Files.walk(home.resolve("state"))) {
+            Path log =
+                    files.filter(file -> file.endsWith("agent.log")).findFirst().orElseThrow();
+            assertThat(TextFile.read(log).lines()).allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.*"));
+        }
+    }
+
+    /** With the newest Java, which has an ahead-of-time cache from version 25 on. */
+    @Test
+    void shouldUseItsArchiveOnlyWhereItFits() throws Exception {
+        java = javas().stream()
+                .max(Comparator.comparing(JdkCompatibilityIT::version))
+                .orElseThrow();
+        Path lib = copyOf(CTL).resolve("lib");
+        run(
+                Path.of("/bin/sh"),
+                Path.of("src/main/packaging/class-archive").toAbsolutePath().toString(),
+                "ctl");
+        Path archive = ctlArchive();
+
+        options = "-Xlog:class+load";
+        assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: shared objects file");
+        for (String other : List.of("-XX:+UseZGC", "-Xshare:off", "-XX:SharedArchiveFile=own.jsa")) {
+            options = other;
+            requireOnlyTheVersion();
+        }
+
+        // Java 25 itself does not notice a changed jar.
+        options = "-Xlog:class+load";
+        Path jar = lib.resolve("picocli-" + CommandLine.VERSION + ".jar");
+        Files.copy(jar.toRealPath(), jar, StandardCopyOption.REPLACE_EXISTING);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+        assertThat(ctl("version", "--help")).contains("picocli.CommandLine source: file:");
+
+        options = "";
+        byte[] whole = Files.readAllBytes(archive);
+        Files.delete(archive);
+        Files.write(ctlArchive(), Arrays.copyOf(whole, whole.length / 2));
+        requireOnlyTheVersion();
+    }
+
+    /** The rehearsal must reach a hand-over in a closed cluster. */
+    @Test
+    void shouldPrepareTheStartOfAnAgent() throws Exception {
+        java = javas().stream()
+                .max(Comparator.comparing(JdkCompatibilityIT::version))
+                .orElseThrow();
+        assertThat(AGENT.resolve("lib/raftkv-agent.classes"))
+                .as("what the build has recorded")
+                .content()
+                .contains("RpcRequests$TimeoutNowResponse", "io/netty/handler/ssl/SslHandler");
+
+        Files.delete(copyOf(AGENT).resolve("lib/raftkv-agent.classes"));
+
+        assertThat(loadedAfterPreparing("node")).contains("io.raftkv.main.Main source: shared objects file");
+        if (version(java) >= 25) {
+            assertThat(loadedAfterPreparing("best"))
+                    .as("a cache is loaded as a whole")
+                    .contains("RpcRequests$TimeoutNowResponse source: shared objects file");
+        }
+        options = "-XX:+UseSerialGC";
+        requireQuietStart();
+        options = "";
+        ctl("playground", "start", "--nodes", "1");
+        ctl("kv", "put", "key", "value");
+        assertThat(ctl("kv", "get", "key")).startsWith("value");
+    }
+
+    private String loadedAfterPreparing(String extent) throws Exception {
+        String script = AGENT.resolve("../../src/main/packaging/class-archive").toString();
+        run(
+                Path.of("/usr/bin/env"),
+                "JDK_JAVA_OPTIONS=-Draftkv.rehearsalRequests=500",
+                "bash",
+                script,
+                "agent",
+                extent);
+        options = "-Xlog:class+load";
+        return run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version");
+    }
+
+    private static int version(Path java) {
+        try {
+            String release = Files.readString(java.resolve("release"));
+            return Integer.parseInt(release.replaceFirst("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
+
+    private void requireOnlyTheVersion() throws Exception {
+        assertThat(ctl("--version")).as(options).matches("raftkvctl [^\\n]+\\n");
+        assertThat(home.resolve("err")).as(options).isEmptyFile();
+    }
+
+    private void requireQuietStart() throws Exception {
+        assertThat(ctl("--version")).matches("raftkvctl [^\\n]+\\n");
+        assertThat(run(copyOf(AGENT).resolve("bin/raftkv-agent"), "--version")).matches("raftkv-agent [^\\n]+\\n");
+    }
+
+    private String ctl(String... arguments) throws Exception {
+        return run(copyOf(CTL).resolve("bin/raftkvctl"), arguments);
+    }
+
+    /** @return what it wrote to its standard output */
+    private String run(Path program, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(home.toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(home.resolve("out").toFile())
+                .redirectError(home.resolve("err").toFile());
+        builder.environment().put("JAVA_HOME", java.toString());
+        builder.environment().put("JAVA_OPTS", options);
+        builder.environment()
+                .put("RAFTKV_AGENT", copyOf(AGENT).resolve("bin/raftkv-agent").toString());
+        // Tests that kill drills leave their files in /var/tmp, and the next drill says that it removed them.
+        builder.environment().put("TMPDIR", home.toString());
+        builder.environment().put("XDG_CONFIG_HOME", home.resolve("config").toString());
+        builder.environment().put("XDG_STATE_HOME", home.resolve("state").toString());
+        int code = builder.start().waitFor();
+        String errors = Files.readString(home.resolve("err"));
+        assertThat(code).as("%s: %s", command, errors).isZero();
+        assertThat(errors)
+                .as("%s", command)
+                .doesNotContainIgnoringCase("warning")
+                .doesNotContain("[cds]");
+        return Files.readString(home.resolve("out"));
+    }
+}

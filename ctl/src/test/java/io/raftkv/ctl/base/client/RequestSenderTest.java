@@ -1,0 +1,131 @@
+package io.raftkv.ctl.base.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.ErrorCode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a command concludes when the way to the leader is not clear. */
+final class RequestSenderTest {
+    @TempDir
+    private Path home;
+
+    private FakeCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = FakeCluster.of(1);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldSendAWriteAgainOnlyToWhoKnowsALeader() {
+        cluster.leader("");
+        cluster.node(1).failNext(ErrorCode.NO_LEADER);
+
+        CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("kv", "put", "k", "v", "--timeout", "300ms");
+
+        assertThat(run.code()).isEqualTo(ExitCode.NO_LEADER);
+        assertThat(cluster.node(1).requests()).containsOnlyOnce("PUT /keys/k");
+    }
+
+    @Test
+    void shouldNotKnowTheOutcomeOfAWriteThatAProxyLost() throws Exception {
+        for (int status : new int[] {502, 503, 504, 520}) {
+            HttpServer proxy = proxy(status);
+            try {
+                CtlRun run = CtlRun.with(home)
+                        .endpoints(url(proxy) + "," + cluster.endpoints())
+                        .run("kv", "put", "k", "v");
+
+                assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+                assertThat(run.err()).contains(url(proxy)).contains("check before you retry");
+                assertThat(cluster.keyCount()).isZero();
+            } finally {
+                proxy.stop(0);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {502, 503, 504, 520})
+    void shouldReadElsewhereWhenAProxyReachesNoAgent(int status) throws Exception {
+        CtlRun.with(home).endpoints(cluster.endpoints()).run("kv", "put", "k", "v");
+        HttpServer proxy = proxy(status);
+        try {
+            CtlRun run = CtlRun.with(home)
+                    .endpoints(url(proxy) + "," + cluster.endpoints())
+                    .run("kv", "get", "k");
+
+            assertThat(run.out()).as(run.err()).isEqualTo("v");
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    /** It answers 503 to whoever asks for its health, and says why. */
+    @Test
+    void shouldSayWhatANodeWaitsForThatHasNotStarted() throws Exception {
+        HttpServer waiting =
+                answering(503, "{\"status\":\"joining\",\"node_id\":\"node4\",\"reasons\":[\"no member answers\"]}");
+        try {
+            CtlRun run = CtlRun.with(home).endpoints(url(waiting)).run("status");
+
+            assertThat(run.out()).contains("node4 is joining: no member answers");
+        } finally {
+            waiting.stop(0);
+        }
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldGiveUpOnAPeerThatDoesNotRead() throws Exception {
+        try (ServerSocket deaf = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            CtlRun run = CtlRun.with(home)
+                    .endpoints("http://127.0.0.1:" + deaf.getLocalPort())
+                    .input(new byte[32 << 20])
+                    .run("kv", "put", "k", "-", "--timeout", "300ms");
+
+            assertThat(run.code()).isEqualTo(ExitCode.TIMEOUT);
+        }
+    }
+
+    private static HttpServer proxy(int status) throws Exception {
+        return answering(status, "<html>");
+    }
+
+    private static HttpServer answering(int status, String body) throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
+        server.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(status, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.US_ASCII));
+            exchange.close();
+        });
+        server.start();
+        return server;
+    }
+
+    private static String url(HttpServer server) {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+}

@@ -1,0 +1,333 @@
+package io.raftkv.ctl.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.journal.LeasePolicy;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationKind;
+import io.raftkv.ctl.base.journal.OperationState;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+import io.raftkv.ctl.base.output.CommandReport;
+import io.raftkv.ctl.base.output.Console;
+import io.raftkv.ctl.base.output.CtlException;
+import io.raftkv.ctl.base.output.Output;
+import io.raftkv.ctl.base.output.OutputFormat;
+import io.raftkv.ctl.base.output.Verbosity;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operation of several steps holds the lease while it changes its cluster, and stops when it has lost it. */
+final class OperationLeaseGuardTest {
+    private static final String ID = "9f2c";
+
+    @TempDir
+    private Path home;
+
+    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final TreeSet<String> marks = new TreeSet<>();
+    private final List<Runnable> actions = new ArrayList<>();
+    private Runnable ready = () -> {};
+    private LeasePolicy cover = LeasePolicy.WHOLE;
+    private FakeCluster cluster;
+    private Invocation invocation;
+    private OperationRunner operations;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = FakeCluster.of(3);
+        process();
+    }
+
+    @AfterEach
+    void stop() {
+        invocation.close();
+        cluster.close();
+    }
+
+    /** Another raftkvctl, of the same user. */
+    private void process() {
+        PrintStream err = new PrintStream(said, true, StandardCharsets.UTF_8);
+        Console console = new Console(new ByteArrayInputStream(new byte[0]), err, err, false, false, false);
+        invocation = new Invocation(
+                ExtensionRegistry.EMPTY,
+                new GlobalOptions(),
+                Map.of("RAFTKVCTL_ENDPOINTS", cluster.endpoints(), "XDG_STATE_HOME", home.toString()),
+                new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false));
+        operations = new OperationRunner(invocation);
+    }
+
+    @Test
+    void shouldHoldTheLeaseOverAllStepsUnderItsIdAndGiveItBack() throws IOException {
+        List<String> holding = new ArrayList<>();
+        step(() -> holding.add(cluster.lease().holder().operation()));
+        step(() -> invocation.client().transfer(Optional.of("node2")));
+
+        carryOut();
+
+        assertThat(holding).containsExactly("Change everything (operation 9f2c)");
+        assertThat(cluster.lease().isHeld()).isFalse();
+        assertThat(marks).hasSize(2);
+    }
+
+    @Test
+    void shouldNotBeginWhileSomebodyElseHoldsTheLease() throws IOException {
+        cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
+        step(() -> {});
+
+        assertThatThrownBy(this::carryOut)
+                .hasMessageContaining("alice@ops1 pid 4711 holds lease 1 for 'upgrade run'")
+                .extracting(e -> ((CtlException) e).exitCode())
+                .isEqualTo(ExitCode.LOCKED);
+
+        assertThat(operations.store().list()).isEmpty();
+        assertThat(marks).isEmpty();
+    }
+
+    @Test
+    void shouldStopBetweenTwoStepsWhenTheLeaseWasTakenAndGoOnLater() throws IOException {
+        step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "remove node3"));
+        step(() -> {});
+
+        assertThatThrownBy(this::carryOut)
+                .hasMessageContaining("operation 9f2c lost its lease and stopped before 'step 2'")
+                .extracting(e -> ((CtlException) e).remedy().orElseThrow())
+                .asString()
+                .contains("raftkvctl lease show", "raftkvctl op resume 9f2c");
+        assertThat(marks).containsExactly("step 1");
+        assertThat(said.toString(StandardCharsets.UTF_8)).contains("operation 9f2c is not finished");
+        assertThat(cluster.lease().holder().holder()).isEqualTo("bob@ops2 pid 3");
+
+        assertThatThrownBy(this::resume).hasMessageContaining("bob@ops2 pid 3 holds lease");
+        assertThat(marks).hasSize(1);
+        assertThat(state()).isEqualTo(OperationState.INTERRUPTED);
+    }
+
+    @Test
+    void shouldGoOnAtOnceWithTheLeaseThatAKilledProcessLeft() throws IOException {
+        step(() -> {});
+        step(() -> {
+            throw new Killed();
+        });
+        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        String self = System.getProperty("user.name") + "@"
+                + java.net.InetAddress.getLocalHost().getHostName();
+        cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
+        actions.set(1, () -> {});
+        process();
+
+        resume();
+
+        assertThat(state()).isEqualTo(OperationState.DONE);
+        assertThat(cluster.lease().isHeld()).isFalse();
+    }
+
+    /** Killed before its first step had any effect: nothing is to be taken back but the lease. */
+    @Test
+    void shouldGiveBackWhatAKilledProcessLeftWhenItIsAborted() throws IOException {
+        step(() -> {});
+        ready = () -> {
+            throw new Killed();
+        };
+        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        String self = System.getProperty("user.name") + "@"
+                + java.net.InetAddress.getLocalHost().getHostName();
+        cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
+        process();
+
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
+            operations.abort(new Kind(), open);
+        }
+
+        assertThat(state()).isEqualTo(OperationState.ABORTED);
+        assertThat(cluster.lease().isHeld()).isFalse();
+
+        // The abort itself was killed when it was over but for the lease.
+        cluster.lease().heldBy(self + " pid 2", "Change everything (operation 9f2c)");
+        process();
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
+            operations.abort(new Kind(), open);
+        }
+        assertThat(cluster.lease().isHeld()).isFalse();
+    }
+
+    @Test
+    void shouldNotTakeTheLeaseOfAnotherOperationOfTheSameUser() throws IOException {
+        step(() -> {
+            throw new Killed();
+        });
+        assertThatThrownBy(this::carryOut).isInstanceOf(Killed.class);
+        String self = System.getProperty("user.name") + "@"
+                + java.net.InetAddress.getLocalHost().getHostName();
+        cluster.lease().heldBy(self + " pid 1", "Change everything (operation aaaa)");
+        process();
+
+        assertThatThrownBy(this::resume).hasMessageContaining("operation aaaa");
+        assertThat(marks).isEmpty();
+    }
+
+    @Test
+    void shouldSayThatThereIsNoLeaseWhereTheClusterIsLost() throws IOException {
+        cover = new LeasePolicy(step -> true, true, true);
+        cluster.close();
+        step(() -> {});
+        step(() -> {});
+
+        carryOut();
+
+        assertThat(said.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
+        assertThat(marks).hasSize(2);
+    }
+
+    /** Its nodes are stopped or started in the middle: without a majority nobody could renew the lease. */
+    @Test
+    void shouldGoOnWithoutTheLeaseOfAClusterThatStandsStill() throws IOException {
+        cover = new LeasePolicy(step -> true, true, true);
+        step(cluster::close);
+        step(() -> {});
+
+        carryOut();
+
+        assertThat(said.toString(StandardCharsets.UTF_8)).containsOnlyOnce("continuing without a lease: ");
+        assertThat(marks).hasSize(2);
+    }
+
+    @Test
+    void shouldNotBeginWithoutALeaseWhatIsForALivingCluster() {
+        cluster.close();
+        step(() -> {});
+
+        assertThatThrownBy(this::carryOut).isInstanceOf(CtlException.class);
+        assertThat(marks).isEmpty();
+    }
+
+    @Test
+    void shouldHoldTheLeaseOnlyWhileThereIsAClusterThatGaveIt() throws IOException {
+        cover = new LeasePolicy(step -> step != 2, true, false);
+        List<Long> numbers = new ArrayList<>();
+        step(() -> numbers.add(cluster.lease().number()));
+        step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "of the epoch before"));
+        step(() -> {});
+
+        assertThatThrownBy(this::carryOut).hasMessageContaining("bob@ops2");
+        assertThat(marks).containsExactly("step 1", "step 2");
+    }
+
+    /** The process ends: its lease stays. */
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private void step(Runnable action) {
+        actions.add(action);
+    }
+
+    private Operation carryOut() throws IOException {
+        return operations.carryOut(new Kind(), procedure(), ID);
+    }
+
+    private void resume() throws IOException {
+        try (LockedOperation open = operations.store().open(ID, message -> {})) {
+            operations.resume(new Kind(), open);
+        }
+    }
+
+    private OperationState state() throws IOException {
+        return operations.store().read(ID).state();
+    }
+
+    private Procedure procedure() {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 1; i <= actions.size(); i++) {
+            steps.add(new MarkStep("step " + i, i - 1));
+        }
+        return new Procedure(
+                "change",
+                "Change everything",
+                "context endpoints",
+                Optional.empty(),
+                Json.mapper().createObjectNode(),
+                steps,
+                List.of());
+    }
+
+    private final class MarkStep implements Step {
+        private final String name;
+        private final int action;
+
+        MarkStep(String name, int action) {
+            this.name = name;
+            this.action = action;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public boolean isProven() {
+            return marks.contains(name);
+        }
+
+        @Override
+        public void requireReady() {
+            ready.run();
+        }
+
+        @Override
+        public void act(ProgressListener listener) {
+            actions.get(action).run();
+            marks.add(name);
+        }
+
+        @Override
+        public UndoResult undo(ProgressListener listener) {
+            marks.remove(name);
+            return UndoResult.UNDONE;
+        }
+    }
+
+    private final class Kind implements OperationKind {
+        @Override
+        public String name() {
+            return "change";
+        }
+
+        @Override
+        public LeasePolicy lease(JsonNode parameters) {
+            return cover;
+        }
+
+        @Override
+        public Procedure rebuild(Operation operation) {
+            return procedure();
+        }
+
+        @Override
+        public CommandReport report(Operation done) {
+            return CommandReport.of("Changed", Map.of());
+        }
+    }
+}

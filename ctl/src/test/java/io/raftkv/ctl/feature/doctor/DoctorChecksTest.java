@@ -1,0 +1,396 @@
+package io.raftkv.ctl.feature.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.node.ConfigResponse;
+import io.raftkv.api.node.HealthResponse;
+import io.raftkv.api.node.ReportedSetting;
+import io.raftkv.ctl.base.client.LegacyHealthParser;
+import io.raftkv.ctl.base.client.MetricsSample;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.host.ExitReason;
+import io.raftkv.ctl.base.host.ServiceState;
+import io.raftkv.ctl.base.host.ServiceStatus;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each check complains about its fault, and about nothing just below it. */
+final class DoctorChecksTest {
+    private static final Path PAGES = Path.of("../runbooks");
+
+    /** As a busy, healthy agent prints it. */
+    private static final String HEALTHY = """
+            # HELP raftkv_wal_segments_total Segments.
+            raftkv_wal_segments_total 3.0
+            raftkv_wal_size_bytes 1.2E7
+            raftkv_raft_log_entries_total 9000.0
+            kvstore_cache_max_entries 10000.0
+            raftkv_wal_errors_total{op="read",kind="torn_tail"} 1.0
+            raftkv_snapshots_total{result="failure",trigger="auto"} 0.0
+            raftkv_scrub_errors_total 0.0
+            raftkv_hang_timestamp_seconds 0.0
+            raftkv_snapshot_last_success_timestamp_seconds 1.7E9
+            raftkv_snapshot_last_failure_timestamp_seconds 1.6E9
+            raftkv_raft_proposals_failed_total{reason="not_leader"} 7000.0
+            raftkv_raft_proposals_failed_total{reason="timeout"} 0.0
+            kvstore_storage_operations_total{operation="get",status="cache_hit"} 900.0
+            kvstore_storage_operations_total{operation="get",status="cache_miss"} 100.0
+            kvstore_storage_operation_duration_seconds_bucket{operation="put",le="0.01"} 995.0
+            kvstore_storage_operation_duration_seconds_bucket{operation="put",le="0.1"} 1000.0
+            kvstore_storage_operation_duration_seconds_bucket{operation="put",le="0.5"} 1000.0
+            kvstore_storage_operation_duration_seconds_bucket{operation="put",le="+Inf"} 1000.0
+            raftkv_wal_fsync_duration_seconds_sum 4.0
+            raftkv_wal_fsync_duration_seconds_count 1000.0
+            jvm_memory_max_bytes{area="heap"} 1.0E9
+            """;
+
+    private static NodeFacts node(boolean up, String metrics, Map<String, String> host, ServiceState service) {
+        Optional<MetricsSample> sample = Optional.of(metrics).map(MetricsSample::parse);
+        return new NodeFacts(
+                status("node1", up),
+                up ? sample : Optional.empty(),
+                up ? sample : Optional.empty(),
+                Optional.empty(),
+                Optional.of(new ServiceStatus(service, Optional.empty(), "failed (Result: exit-code)")),
+                Optional.empty(),
+                Optional.of(look(host, 0, 0.01)));
+    }
+
+    /** @param reasons that the agent gives for being degraded */
+    private static NodeStatus status(String id, boolean up, String... reasons) {
+        return new NodeStatus(
+                id,
+                "follower",
+                "Voter",
+                up ? "up" : "down",
+                "1.1.0",
+                1L,
+                0L,
+                1L,
+                1,
+                1,
+                1L,
+                1L,
+                1L,
+                1L,
+                3600L,
+                "1",
+                false,
+                up,
+                up,
+                "node1:7000",
+                "http://node1:8080",
+                null,
+                Stream.of(reasons)
+                        .map(reason -> LegacyHealthParser.problems(
+                                        new HealthResponse("degraded", id, List.of(reason), null, null))
+                                .get(0))
+                        .toList(),
+                null);
+    }
+
+    @Test
+    void shouldCapCertificateThresholdsAtAShareOfTheValidity() {
+        assertThat(certificateFindings(24, 7)).isEmpty();
+        assertThat(certificateFindings(24, 3)).containsExactly(FindingSeverity.WARNING);
+        assertThat(certificateFindings(24, 1)).containsExactly(FindingSeverity.FAILURE);
+        assertThat(certificateFindings(24, -1)).containsExactly(FindingSeverity.FAILURE);
+        assertThat(certificateFindings(365 * 24, 15 * 24)).isEmpty();
+        assertThat(certificateFindings(365 * 24, 13 * 24)).containsExactly(FindingSeverity.WARNING);
+        assertThat(certificateFindings(365 * 24, 47)).containsExactly(FindingSeverity.FAILURE);
+    }
+
+    private static List<FindingSeverity> certificateFindings(long validityHours, long remainingHours) {
+        long notAfter = Instant.now().getEpochSecond() + remainingHours * 3600;
+        String metrics = HEALTHY + """
+                raftkv_tls_certificate_not_before_timestamp_seconds{file="node.pem"} %d
+                raftkv_tls_certificate_not_after_timestamp_seconds{file="node.pem"} %d
+                """.formatted(notAfter - validityHours * 3600, notAfter);
+        return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING)).stream()
+                .map(complaint -> complaint.finding().severity())
+                .toList();
+    }
+
+    private static HostFacts look(Map<String, String> facts, double ahead, double error) {
+        return new HostFacts(facts, ahead, error, line -> "ssh node1 " + line);
+    }
+
+    private static List<String> agent(String find, String replacement) {
+        assertThat(HEALTHY).contains(find);
+        NodeFacts facts = node(true, HEALTHY.replace(find, replacement), Map.of(), ServiceState.RUNNING);
+        return codes(AgentChecks.of(null, facts));
+    }
+
+    private static List<String> codes(List<DoctorFinding> complaints) {
+        assertThat(complaints)
+                .allSatisfy(complaint -> assertThat(Files.exists(PAGES.resolve(complaint.page() + ".md"))
+                                || Files.exists(PAGES.resolve("alerts/" + complaint.page() + ".md")))
+                        .as("page %s", complaint.page())
+                        .isTrue());
+        return complaints.stream().map(DoctorFinding::code).toList();
+    }
+
+    @Test
+    void shouldFindNothingWrongWithAHealthyNode() {
+        assertThat(agent("segments_total 3.0", "segments_total 100.0")).isEmpty();
+    }
+
+    @Test
+    void shouldTellTheSlowNetworkOfALeaderFromThatOfAFollower() {
+        assertThat(roundTrips(0.002, 0.1)).isEmpty();
+        assertThat(roundTrips(0.002, 0.4)).singleElement().satisfies(slow -> {
+            assertThat(slow.code()).isEqualTo("SLOW_NETWORK");
+            assertThat(slow.node()).isEqualTo("node3");
+        });
+        assertThat(roundTrips(0.4, 0.4))
+                .singleElement()
+                .satisfies(slow -> assertThat(slow.remedy()).isEqualTo("raftkvctl leader transfer"));
+    }
+
+    private static List<DoctorFinding> roundTrips(double node2, double node3) {
+        String heartbeats = """
+                raftkv_raft_peer_heartbeats_total{peer="node2"} 10.0
+                raftkv_raft_peer_heartbeats_total{peer="node3"} 10.0
+                raftkv_raft_peer_heartbeat_seconds_total{peer="node2"} %s
+                raftkv_raft_peer_heartbeat_seconds_total{peer="node3"} %s
+                """.formatted(10 * node2, 10 * node3);
+        return AgentChecks.of(null, node(true, HEALTHY + heartbeats, Map.of(), ServiceState.RUNNING));
+    }
+
+    @Test
+    void shouldSeeEachFaultInTheFiguresOfAnAgent() {
+        assertThat(agent("segments_total 3.0", "segments_total 101.0")).containsExactly("LOG_SEGMENTS");
+        assertThat(agent("fsync_duration_seconds_sum 4.0", "fsync_duration_seconds_sum 300.0"))
+                .containsExactly("SLOW_DISK");
+        assertThat(agent("bytes 1.2E7", "bytes 1.2E10")).containsExactly("LOG_SIZE");
+        assertThat(agent("entries_total 9000.0", "entries_total 50001.0")).containsExactly("LOG_ENTRIES");
+        assertThat(agent("last_failure_timestamp_seconds 1.6E9", "last_failure_timestamp_seconds 1.701E9"))
+                .containsExactly("SNAPSHOTS_FAIL");
+        assertThat(agent("scrub_errors_total 0.0", "scrub_errors_total 1.0")).containsExactly("SNAPSHOT_DAMAGED");
+        assertThat(agent(
+                        "raftkv_scrub_errors_total 0.0",
+                        "kvstore_http_top_client_connections{address=\"10.0.0.9\"} 5000.0"))
+                .containsExactly("CONNECTION_LIMIT");
+        long now = System.currentTimeMillis() / 1000;
+        assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 100_000)))
+                .isEmpty();
+        assertThat(agent("hang_timestamp_seconds 0.0", "hang_timestamp_seconds " + (now - 60)))
+                .containsExactly("HUNG");
+        assertThat(agent("\"timeout\"} 0.0", "\"timeout\"} 1.0")).containsExactly("WRITES_FAIL");
+        assertThat(agent("\"cache_hit\"} 900.0", "\"cache_hit\"} 10.0")).isEmpty(); // too few reads to judge
+        assertThat(agent("\"cache_miss\"} 100.0", "\"cache_miss\"} 9000.0")).containsExactly("CACHE_HIT_RATE");
+        assertThat(agent("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0")).isEmpty(); // 99.5 % within 10 ms
+    }
+
+    @Test
+    void shouldTellHowSlowWritesAre() {
+        String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
+                .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
+        List<DoctorFinding> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceState.RUNNING));
+
+        assertThat(codes(complaints)).containsExactly("WRITE_LATENCY");
+        assertThat(complaints.get(0).evidence()).isEqualTo("p99 write latency is up to 500ms");
+    }
+
+    /** On a machine that has too much to do, everything is late, whatever its disk and its agent are like. */
+    @Test
+    void shouldNotBlameAnAgentForItsOverloadedMachine() {
+        String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
+                .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
+        NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceState.RUNNING);
+
+        assertThat(AgentChecks.of(null, busy)).isEmpty();
+        assertThat(new ClusterFacts(null, List.of(busy), Optional.empty(), List.of()).remarks())
+                .hasSize(1);
+    }
+
+    /** Both sides report a difference between replicas, and only one of them is wrong. */
+    @Test
+    void shouldAccuseOnlyTheReplicaThatTheMajorityContradicts() {
+        String right = "58db17fbc7ca05432ebab70cdf390c12";
+        String wrong = "58db17fbc7ca05442ebab70cdf390c13";
+        String report = "replicas differ at index 1000: %s=" + right + " node3=" + wrong + ". Remedy: replace it";
+        List<NodeStatus> nodes = List.of(
+                status("node1", true, report.formatted("node1")),
+                status("node2", true, report.formatted("node2")),
+                status("node3", true, "node3 has different data from the majority at index 1000, so it stopped"));
+
+        List<DoctorFinding> complaints = DivergenceCheck.of(cluster(nodes));
+
+        assertThat(codes(complaints)).containsExactly("DATA_DIFFERS");
+        assertThat(complaints.get(0).remedy()).isEqualTo("raftkvctl replace node3");
+        assertThat(nodes).allSatisfy(node -> assertThat(node.problems()).allMatch(DivergenceCheck::isAbout));
+
+        DoctorFinding undecided = DivergenceCheck.of(cluster(List.of(nodes.get(0), status("node3", true))))
+                .get(0);
+        assertThat(undecided.node()).isNull();
+        assertThat(undecided.remedy()).startsWith("raftkvctl node drain node3 ");
+    }
+
+    @Test
+    void shouldSayThatAClusterWasLeftHalfClosed() {
+        assertThat(ClusterChecks.halfClosed(List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
+                .isEmpty();
+        assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted")))
+                        .map(DoctorFinding::evidence))
+                .contains("the cluster is only partly secured: raft.tls.plain: accepted on node1");
+    }
+
+    private static NodeFacts with(String key, String value) {
+        ConfigResponse config = new ConfigResponse(
+                "node1", null, List.of(new ReportedSetting(key, value, "file", null, false)), List.of());
+        return new NodeFacts(
+                status("node1", true),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(config),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private static ClusterStatus cluster(List<NodeStatus> nodes) {
+        return new ClusterStatus(
+                "lab", null, null, ClusterVerdict.DEGRADED, "node1", 1L, nodes.size(), 0, nodes, List.of());
+    }
+
+    /** While systemd starts a service, that it will fail again shows only in what happened before. */
+    @Test
+    void shouldTellAServiceThatEndsAtEachStartFromOneThatStarts() {
+        ExitReason refusal = new ExitReason(
+                "node1 runs on an old copy of its data",
+                Optional.of("run raftkvctl replace node1: it receives it anew"));
+        for (int restarts : new int[] {0, 2}) {
+            NodeFacts facts = new NodeFacts(
+                    status("node1", false),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(new ServiceStatus(ServiceState.STARTING, Optional.of(7L), "activating")),
+                    Optional.of(refusal),
+                    Optional.of(look(Map.of("NRestarts", "" + restarts), 0, 0.01)));
+            assertThat(facts.isStarting()).isEqualTo(restarts == 0);
+        }
+    }
+
+    @Test
+    void shouldSeeWhatIsWrongWithAMachine() {
+        Map<String, String> healthy =
+                Map.of("inodes", "40", "NRestarts", "0", "User", "raftkv", "MemoryMax", "infinity");
+        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, healthy, ServiceState.RUNNING))))
+                .isEmpty();
+
+        Map<String, String> troubled = Map.of(
+                "old1",
+                "86400 3000000 /var/lib/raftkv.backup.1",
+                "inodes",
+                "95",
+                "NRestarts",
+                "7",
+                "uptime",
+                "500",
+                "ActiveEnterTimestampMonotonic",
+                "380000000",
+                "MemoryMax",
+                "1100000000",
+                "disk_error",
+                "blk_update_request: I/O error, dev sda");
+        assertThat(codes(HostChecks.of(null, node(true, HEALTHY, troubled, ServiceState.RUNNING))))
+                .containsExactly("OLD_DATA", "DISK_ERRORS", "INODES", "RESTARTS", "MEMORY_LIMIT");
+    }
+
+    @Test
+    void shouldSeeAProgramThatHasThePortOfANodeThatDoesNotStart() {
+        NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceState.FAILED);
+
+        List<DoctorFinding> complaints = HostChecks.of(null, facts);
+
+        assertThat(codes(complaints)).containsExactly("PORT_TAKEN");
+        assertThat(complaints.get(0).evidence()).contains("8080", "nginx");
+    }
+
+    private static Invocation invocation(Path directory) throws IOException {
+        Path contexts = Files.writeString(directory.resolve("contexts.yaml"), """
+                current_context: lab
+                contexts:
+                - name: lab
+                  nodes: [{id: node1, http: "http://node1:8080"}]
+                """);
+        return new Invocation(null, new GlobalOptions(), Map.of("RAFTKVCTL_CONFIG", contexts.toString()), null);
+    }
+
+    @Test
+    void shouldNameEachOldDirectoryAndDeleteOne() {
+        Map<String, String> host =
+                Map.of("old1", "864000 2048 /srv/my data.backup.1", "old2", "7200 1024 /srv/my data.removed.2");
+
+        DoctorFinding old = HostChecks.of(null, node(true, HEALTHY, host, ServiceState.RUNNING))
+                .get(0);
+
+        assertThat(old.evidence()).contains(".backup.1 (2.0MiB, 10d old)", ".removed.2 (1.0MiB, 2h old)");
+        assertThat(old.remedy()).startsWith("ssh node1 rm -r '/srv/my data.backup.1'   #");
+    }
+
+    @Test
+    void shouldOfferNoStartThatCannotWork(@TempDir Path directory) throws IOException {
+        NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
+        ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
+        NodeFacts misconfigured = new NodeFacts(
+                masked.status(),
+                masked.figures(),
+                masked.recent(),
+                masked.config(),
+                masked.service(),
+                Optional.of(words),
+                Optional.empty());
+
+        DoctorFinding first = HostChecks.of(invocation(directory), masked).get(0);
+        DoctorFinding second =
+                HostChecks.of(invocation(directory), misconfigured).get(0);
+
+        assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
+        assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
+        assertThat(List.of(first, second))
+                .allMatch(complaint -> complaint.cure().isEmpty());
+    }
+
+    @Test
+    void shouldGiveDataToItsOwnerBeforeTheServiceIsStarted(@TempDir Path directory) throws IOException {
+        Invocation invocation = invocation(directory);
+        Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
+
+        List<DoctorFinding> complaints = HostChecks.of(invocation, node(false, HEALTHY, host, ServiceState.FAILED));
+
+        assertThat(codes(complaints)).containsExactly("DATA_OWNER", "SERVICE_DOWN");
+    }
+
+    @Test
+    void shouldCompareClocksOnlyAsFarAsAskingAllows() {
+        NodeFacts here = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
+        for (double error : new double[] {0.1, 5}) {
+            NodeFacts ahead = new NodeFacts(
+                    here.status(),
+                    here.figures(),
+                    here.recent(),
+                    here.config(),
+                    here.service(),
+                    here.lastWords(),
+                    Optional.of(look(Map.of(), 3, error)));
+            assertThat(codes(HostChecks.clocks(List.of(here, ahead))))
+                    .isEqualTo(error < 1 ? List.of("CLOCKS") : List.of());
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftkv.ctl.feature.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.Gap;
+import io.raftkv.ctl.feature.kv.KeyHistoryBuffer.KeyEvent;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class KeyHistoryBufferTest {
+    private static final Gap GAP = new Gap(Instant.ofEpochSecond(10), Instant.ofEpochSecond(20), null);
+
+    private static String line(long revision) {
+        return "{\"kind\":\"KeyChange\",\"change\":\"put\",\"revision\":" + revision
+                + ",\"key\":{\"data\":\"k\",\"encoding\":\"utf8\"},\"replaced\":false,\"size_bytes\":1}";
+    }
+
+    @Test
+    void shouldKeepTheNewestAndCountTheOthers() {
+        KeyHistoryBuffer found = new KeyHistoryBuffer(3);
+        found.add(GAP);
+        for (int i = 1; i <= 1_000_000; i++) {
+            found.add(line(i), GAP);
+        }
+
+        assertThat(found.items()).hasSize(3).allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
+        assertThat(((KeyEvent) found.items().get(0)).revision()).isEqualTo(999_998);
+        assertThat(found.leftOut()).isEqualTo(999_997);
+        assertThat(found.gaps()).containsExactly(GAP);
+    }
+
+    @Test
+    void shouldKeepWhyAKeyWentThatNobodyDeleted() {
+        KeyHistoryBuffer found = new KeyHistoryBuffer(3);
+        found.add(line(1), GAP);
+        found.add(line(2).replace("\"put\"", "\"deleted\",\"cause\":\"expired\""), GAP);
+
+        assertThat(found.items()).extracting(item -> ((KeyEvent) item).cause()).containsExactly(null, "expired");
+    }
+
+    @Test
+    void shouldSayWhenAChangeHappenedOfWhichOnlyTheResultIsKnown() {
+        KeyHistoryBuffer found = new KeyHistoryBuffer(3);
+        found.add(line(1), new Gap(null, GAP.from(), null));
+        found.add(GAP);
+        found.add(line(2), GAP);
+
+        KeyEvent earlier = (KeyEvent) found.items().get(0);
+        KeyEvent between = (KeyEvent) found.items().get(2);
+        assertThat(earlier.isEarlier()).isTrue();
+        assertThat(earlier.notAfter()).isEqualTo("1970-01-01T00:00:10Z");
+        assertThat(between.isEarlier()).isFalse();
+        assertThat(between.time()).isNull();
+        assertThat(between.notBefore()).isEqualTo("1970-01-01T00:00:10Z");
+        assertThat(between.notAfter()).isEqualTo("1970-01-01T00:00:20Z");
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftkv.ctl.feature.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.service.repository.BackupCheckResult;
+import io.raftkv.ctl.service.repository.CatalogEntry;
+import io.raftkv.ctl.service.repository.VerificationLevel;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Which archives are read, and in which order. In these histories entry N was written in second N. */
+final class KeyHistoryPlanTest {
+    private static final DateTimeFormatter ID =
+            DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final long SIZE = 1_000_000;
+
+    private final Map<String, CatalogEntry> entries = new TreeMap<>();
+    private Optional<LiveWalRange> living = Optional.empty();
+
+    private String full(long epoch, long from, long to) {
+        return add(epoch, from, to, null);
+    }
+
+    private String incremental(String parent, long to) {
+        CatalogEntry before = entries.get(parent);
+        return add(before.epoch(), before.last().index(), to, parent);
+    }
+
+    private String add(long epoch, long from, long to, String parent) {
+        Instant made = Instant.ofEpochSecond(to + entries.size());
+        String id = ID.format(made);
+        entries.put(
+                id,
+                new CatalogEntry(
+                        id,
+                        id + ".tar.gz",
+                        SIZE,
+                        "0".repeat(64),
+                        null,
+                        parent,
+                        "one",
+                        epoch,
+                        new LogPosition(1, from),
+                        parent == null ? 1000 * from : null,
+                        new LogPosition(1, to),
+                        1000 * to,
+                        7,
+                        "00112233445566778899aabbccddeeff",
+                        to,
+                        100,
+                        made.toEpochMilli(),
+                        "test",
+                        BackupCheckResult.good(made.toEpochMilli(), VerificationLevel.CONTENTS),
+                        null,
+                        null));
+        return id;
+    }
+
+    private KeyHistoryPlan plan(long since, long until) {
+        return new KeyHistoryPlan(
+                List.copyOf(entries.values()), living, Instant.ofEpochSecond(since), Instant.ofEpochSecond(until));
+    }
+
+    /** All parts, as if each was read to its end; the node's log is called {@code log}. */
+    private List<String> parts(KeyHistoryPlan plan) {
+        List<String> read = new ArrayList<>();
+        Optional<KeyHistoryPosition> known = Optional.empty();
+        for (Optional<KeyHistorySegment> next = plan.next(known); next.isPresent(); next = plan.next(known)) {
+            KeyHistorySegment part = next.get();
+            List<String> words = new ArrayList<>(
+                    part.archives().stream().map(CatalogEntry::id).toList());
+            if (part.living()) {
+                words.add("log");
+            }
+            read.add(words.stream().map(this::name).collect(Collectors.joining(" ")));
+            if (part.last()) {
+                break;
+            }
+            CatalogEntry end = part.archives().get(part.archives().size() - 1);
+            known = Optional.of(new KeyHistoryPosition(part.epoch(), end.last().index(), end.lastStampMillis()));
+        }
+        return read;
+    }
+
+    /** Full backups are called by where they begin and end, others by their end. */
+    private String name(String id) {
+        CatalogEntry entry = entries.get(id);
+        if (entry == null) {
+            return id;
+        }
+        String end = Long.toString(entry.last().index());
+        return entry.parent() == null ? entry.snapshot().index() + "-" + end : end;
+    }
+
+    @Test
+    void shouldTakeTheLogOfTheNodeAsSoonAsItLeadsOn() {
+        String last = full(1, 100, 110);
+        for (long to = 200; to <= 900; to += 100) {
+            last = incremental(last, to);
+        }
+        full(1, 950, 960);
+        living = Optional.of(new LiveWalRange(1, 250, SIZE));
+
+        assertThat(parts(plan(150, 1000))).containsExactly("100-110 200 300 log");
+    }
+
+    @Test
+    void shouldNeedNoBackupWhereTheNodeHasItsWholeLog() {
+        full(1, 100, 110);
+        living = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
+        assertThat(parts(plan(150, 1000))).containsExactly("log");
+        assertThat(parts(plan(50, 1000))).containsExactly("log");
+        assertThat(parts(plan(50, 1000).withoutPast())).containsExactly("100-110 log");
+        entries.clear();
+        assertThat(parts(plan(50, 1000))).containsExactly("log");
+    }
+
+    /** Nobody logged what was written between daily full backups, but each shows what became of it. */
+    @Test
+    void shouldReadEachFullBackupWhereThereIsNothingElse() {
+        full(1, 100, 110);
+        full(1, 200, 210);
+        full(1, 300, 310);
+        living = Optional.of(new LiveWalRange(1, 305, SIZE));
+        assertThat(parts(plan(150, 1000))).containsExactly("100-110", "200-210", "300-310 log");
+        living = Optional.of(new LiveWalRange(1, 400, SIZE));
+        assertThat(parts(plan(250, 1000))).containsExactly("200-210", "300-310", "log");
+        living = Optional.empty();
+        assertThat(parts(plan(50, 1000))).containsExactly("100-110", "200-210", "300-310");
+    }
+
+    @Test
+    void shouldReadOnlyWhatCoversTheTime() {
+        incremental(incremental(incremental(full(1, 100, 110), 200), 300), 400);
+        incremental(incremental(full(1, 350, 500), 600), 700);
+        assertThat(parts(plan(150, 250))).containsExactly("100-110 200 300");
+        assertThat(parts(plan(400, 550))).containsExactly("350-500 600");
+        assertThat(parts(plan(150, 450))).containsExactly("100-110 200 300 400", "350-500");
+        assertThat(parts(plan(20, 50))).isEmpty();
+    }
+
+    @Test
+    void shouldGoRoundADamagedArchive() {
+        String full = full(1, 100, 110);
+        String damaged = incremental(full, 200);
+        incremental(damaged, 300);
+        full(1, 250, 400);
+        assertThat(parts(plan(105, 1000).without(entries.get(damaged)))).containsExactly("100-110", "250-400");
+    }
+
+    /** After a restore the same indexes are given again; an epoch is called by the second in which it began. */
+    @Test
+    void shouldReadOneEpochAfterTheOther() {
+        full(1, 100, 500);
+        full(600, 300, 700);
+        living = Optional.of(new LiveWalRange(600, 650, SIZE));
+        assertThat(parts(plan(150, 1000))).containsExactly("100-500", "300-700 log");
+        assertThat(parts(plan(650, 1000))).containsExactly("300-700 log");
+        assertThat(parts(plan(150, 550))).containsExactly("100-500");
+        assertThat(parts(plan(150, 1000).withoutLiving())).containsExactly("100-500", "300-700");
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftkv.ctl.feature.lock;
+
+import io.raftkv.ctl.base.host.ProcessIdentity;
+import io.raftkv.ctl.testing.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A command with grandchildren that are hard to find: one has left its session, the other its group and its environment. */
+final class ProcessTreeFixture implements AutoCloseable {
+    static final Duration SOON = Duration.ofSeconds(30);
+
+    private static final String SCRIPT = """
+            cd "$1"
+            (setsid sh -c 'echo $$ >>pids; exec sleep 120' &)
+            (env -i PATH="$PATH" timeout 120 sh -c 'echo $$ >>pids; exec sleep 120' &)
+            until [ "$(cat pids 2>/dev/null | wc -l)" = 2 ]; do sleep 0.02; done
+            echo $$ >>pids
+            """;
+    private static final int SIZE = 3;
+
+    private final Path directory;
+    private final List<ProcessIdentity> processes = new ArrayList<>();
+
+    ProcessTreeFixture(Path home) throws IOException {
+        this.directory = Files.createTempDirectory(home, "brood");
+    }
+
+    /** The arguments of {@code sh}. It goes on for two minutes, after {@code first}. */
+    List<String> arguments(String first) {
+        String rest = "for i in $(seq 2400); do sleep 0.05; done 2>/dev/null";
+        return List.of("-c", first + "\n" + SCRIPT + rest, "sh", directory.toString());
+    }
+
+    Path file(String name) {
+        return directory.resolve(name);
+    }
+
+    void awaitStart() throws IOException, InterruptedException {
+        Await.that(
+                "the command runs", SOON, () -> Files.readAllLines(file("pids")).size() == SIZE);
+        for (String pid : Files.readAllLines(file("pids"))) {
+            processes.add(ProcessIdentity.of(Long.parseLong(pid)).orElseThrow());
+        }
+    }
+
+    /** Of the command itself. */
+    long pid() {
+        return processes.get(SIZE - 1).pid();
+    }
+
+    List<Long> living() throws IOException {
+        List<Long> living = new ArrayList<>();
+        for (ProcessIdentity process : processes) {
+            process.state().ifPresent(state -> living.add(process.pid()));
+        }
+        return living;
+    }
+
+    void awaitEnd() throws InterruptedException {
+        Await.that("all processes of the command have ended", SOON, () -> living().isEmpty());
+    }
+
+    @Override
+    public void close() throws IOException {
+        living().forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+    }
+}

@@ -1,0 +1,211 @@
+package io.raftkv.ctl.feature.report;
+
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistorySample;
+import io.raftkv.ctl.base.client.CertificateExpiry;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.ClusterVerdict;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.base.output.TimeRange;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.NodeHistory;
+import io.raftkv.ctl.service.schedule.ScheduledRuns;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The facts of a well-kept cluster of three nodes, for a test to spoil. */
+final class ClusterReportFixture {
+    static final Instant NOW = Instant.parse("2026-04-10T07:20:00Z");
+    static final List<String> NODES = List.of("node1", "node2", "node3");
+    static final long GIB = 1L << 30;
+
+    Duration period = Duration.ofDays(30);
+    Duration age = Duration.ofDays(70);
+    ZoneId zone = ZoneId.of("Europe/Berlin");
+    /** Changes the figures of an hour; an hour whose figures it clears is left out. */
+    Spoiler spoiler = (node, time, figures) -> {};
+
+    final Map<String, String> silent = new HashMap<>();
+    final Map<String, List<HistoryEvent>> events = new HashMap<>();
+    final List<ClusterFinding> findings = new ArrayList<>();
+    final List<AuditLogRequest> requests = new ArrayList<>();
+    final List<CompletedCommand> commands = new ArrayList<>();
+    final Map<ChecklistItem, SignOff> signOffs = new EnumMap<>(ChecklistItem.class);
+    PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
+    PartialResult<TokenUsageSummary> tokens = PartialResult.of(List.of(token("ada", 40, 325)));
+    PartialResult<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
+    SecurityMode protection = SecurityMode.CLOSED;
+    Instant certificateEnd = daysAgo(-300);
+    /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
+    final CertificateExpiry shortLived = new CertificateExpiry("member.pem", ago(1), ago(-23));
+
+    Instant snapshot = ago(2);
+
+    interface Spoiler {
+        void spoil(String node, Instant time, Map<HistoryMetric, Long> figures);
+    }
+
+    static Instant ago(long hours) {
+        return NOW.minus(Duration.ofHours(hours));
+    }
+
+    static Instant daysAgo(long days) {
+        return ago(24 * days);
+    }
+
+    static TokenUsageSummary token(String name, int daysOld, int daysLeft) {
+        return new TokenUsageSummary(name, daysAgo(daysOld), Optional.of(daysAgo(-daysLeft)), true, true, false);
+    }
+
+    static PartialResult<ClusterBackupSummary> shelf(
+            Instant newest, Optional<Instant> goodDrill, Optional<Instant> failedDrill) {
+        List<ReportedBackup> backups =
+                List.of(new ReportedBackup(daysAgo(28), 400 << 20, true), new ReportedBackup(newest, 440 << 20, true));
+        return PartialResult.of(List.of(new ClusterBackupSummary(
+                "main",
+                "",
+                false,
+                backups,
+                Optional.empty(),
+                false,
+                goodDrill,
+                failedDrill,
+                new ScheduledRuns(true, true),
+                Duration.ofHours(26))));
+    }
+
+    void event(String node, Instant time, String code, String... detail) {
+        events.computeIfAbsent(node, first -> new ArrayList<>())
+                .add(new HistoryEvent(
+                        time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
+    }
+
+    void signOff(ChecklistItem chore, Instant time) {
+        signOffs.put(chore, new SignOff(time.toEpochMilli(), "ada"));
+    }
+
+    MaintenanceReport review() {
+        return MaintenanceReport.of(facts(), "");
+    }
+
+    ChecklistResult item(ChecklistItem chore) {
+        return review().items().get(chore.ordinal());
+    }
+
+    String html() throws IOException {
+        ReportData facts = facts();
+        return HtmlReportRenderer.of(MaintenanceReport.of(facts, ""), facts);
+    }
+
+    ReportData facts() {
+        SortedMap<String, PartialResult<NodeHistory>> told = new TreeMap<>();
+        NODES.forEach(id -> told.put(
+                id,
+                silent.containsKey(id) ? PartialResult.absent(silent.get(id)) : PartialResult.of(List.of(past(id)))));
+        PartialResult<NodeHistory> pasts = PartialResult.ofNodes(told);
+        return new ReportData(
+                new TimeRange(NOW.minus(period), NOW),
+                zone,
+                new ClusterStatus(
+                        "prod",
+                        "c0ffee",
+                        1L,
+                        ClusterVerdict.HEALTHY,
+                        "node1",
+                        3L,
+                        3,
+                        1,
+                        NODES.stream().map(ClusterReportFixture::status).toList(),
+                        findings),
+                pasts,
+                ClusterMetricsHistory.of(HistoryResolution.HOUR, pasts.found()),
+                alerts,
+                PartialResult.of(requests),
+                PartialResult.of(commands),
+                PartialResult.of(NODES.stream()
+                        .map(id -> new NodeSnapshotSummary(id, Optional.of(snapshot), 4120))
+                        .toList()),
+                PartialResult.of(NODES.stream()
+                        .map(id -> new NodeSecuritySummary(
+                                id,
+                                protection,
+                                List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
+                        .toList()),
+                tokens,
+                shelves,
+                signOffs);
+    }
+
+    private static NodeStatus status(String id) {
+        return new NodeStatus(
+                id,
+                "follower",
+                "Voter",
+                "up",
+                "1.2.0",
+                9L,
+                0L,
+                0L,
+                1,
+                60,
+                40 * GIB,
+                GIB,
+                1000L,
+                1L,
+                600L,
+                "1",
+                false,
+                true,
+                true,
+                id + ":7000",
+                "http://" + id,
+                "c0ffee/1",
+                List.of(),
+                null);
+    }
+
+    private NodeHistory past(String id) {
+        List<HistorySample> hours = new ArrayList<>();
+        for (Instant time = HistoryResolution.HOUR.startOf(NOW.minus(age));
+                time.isBefore(NOW);
+                time = time.plusSeconds(3600)) {
+            Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
+            figures.putAll(Map.of(
+                    HistoryMetric.SECONDS,
+                    3600L,
+                    HistoryMetric.GETS,
+                    1000L,
+                    HistoryMetric.PUT_P99_MICROS,
+                    3000L,
+                    HistoryMetric.KEYS,
+                    1000L,
+                    HistoryMetric.FREE_BYTES,
+                    40 * GIB,
+                    HistoryMetric.DISK_BYTES,
+                    100 * GIB,
+                    HistoryMetric.HEAP_BYTES,
+                    GIB / 4,
+                    HistoryMetric.HEAP_MAX_BYTES,
+                    2 * GIB));
+            spoiler.spoil(id, time, figures);
+            if (!figures.isEmpty()) {
+                hours.add(HistorySample.of(time, figures));
+            }
+        }
+        return NodeHistory.of(id, hours, events.getOrDefault(id, List.of()));
+    }
+}

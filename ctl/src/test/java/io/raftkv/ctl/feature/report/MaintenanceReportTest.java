@@ -1,0 +1,234 @@
+package io.raftkv.ctl.feature.report;
+
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.GIB;
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.NOW;
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.ago;
+import static io.raftkv.ctl.feature.report.ClusterReportFixture.daysAgo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.HealthProblem;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryMetric;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.ctl.base.cluster.ClusterFinding;
+import io.raftkv.ctl.base.cluster.FindingSeverity;
+import io.raftkv.ctl.service.credentials.SecurityMode;
+import io.raftkv.ctl.service.history.FiredAlert;
+import io.raftkv.ctl.service.history.NodeHistory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class MaintenanceReportTest {
+    private final ClusterReportFixture cluster = new ClusterReportFixture();
+
+    private ChecklistVerdict verdict(ChecklistItem chore) {
+        return cluster.item(chore).verdict();
+    }
+
+    private List<ChecklistItem> due() {
+        return cluster.review().with(ChecklistVerdict.DUE).stream()
+                .map(ChecklistResult::id)
+                .toList();
+    }
+
+    @Test
+    void shouldHaveEveryItemOfTheFourListsAndNothingDueInAWellKeptCluster() {
+        MaintenanceReport review = cluster.review();
+
+        assertThat(review.items()).extracting(ChecklistResult::id).containsExactly(ChecklistItem.values());
+        assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size()))
+                .containsExactly(3, 3, 5, 4);
+        assertThat(review.items()).allMatch(item -> item.figure() != null);
+        assertThat(review.items())
+                .extracting(ChecklistResult::verdict)
+                .containsOnly(ChecklistVerdict.GOOD, ChecklistVerdict.LATER);
+        assertThat(review.exitCode()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void shouldNameOnlyPagesThatExist() {
+        assertThat(ChecklistItem.values())
+                .allMatch(chore -> Stream.of("../runbooks", "../runbooks/alerts")
+                        .anyMatch(directory -> Files.exists(Path.of(directory, chore.page() + ".md"))));
+    }
+
+    @Test
+    void shouldAskNothingOfAClusterThatIsAnHourOldAndShowNoTrend() {
+        cluster.age = Duration.ofHours(1);
+        cluster.shelves = ClusterReportFixture.shelf(ago(1), Optional.empty(), Optional.empty());
+
+        assertThat(due()).isEmpty();
+        assertThat(cluster.item(ChecklistItem.SPEED).trend()).isNull();
+        assertThat(verdict(ChecklistItem.RESTORE)).isEqualTo(ChecklistVerdict.LATER);
+        assertThat(cluster.item(ChecklistItem.CAPACITY).notSeen())
+                .containsExactly("node1, node2, node3: a forecast requires 8 days of history");
+    }
+
+    @Test
+    void shouldCallNothingGoodThatWasNotSeen() {
+        cluster.silent.put("node2", NodeHistory.TOO_OLD);
+        cluster.shelves = PartialResult.absent("no repository was given");
+        cluster.alerts = PartialResult.absent("no Prometheus");
+
+        assertThat(cluster.review().with(ChecklistVerdict.UNKNOWN))
+                .extracting(ChecklistResult::id)
+                .contains(
+                        ChecklistItem.ALERTS,
+                        ChecklistItem.ERRORS,
+                        ChecklistItem.SPEED,
+                        ChecklistItem.BACKUPS,
+                        ChecklistItem.RESTORE,
+                        ChecklistItem.CAPACITY);
+        assertThat(cluster.item(ChecklistItem.ERRORS).notSeen())
+                .containsExactly("node2: node history requires version 1.2 or later");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.OK);
+
+        cluster.tokens = PartialResult.failure("forbidden");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.PARTIAL);
+    }
+
+    @Test
+    void shouldKeepACrashDueForADayOrUntilItIsSignedOff() {
+        cluster.event("node2", ago(25), HistoryEvent.VANISHED);
+        assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.NOTE);
+
+        cluster.event("node2", ago(5), HistoryEvent.VANISHED);
+        cluster.signOff(ChecklistItem.ERRORS, ago(6));
+        assertThat(cluster.item(ChecklistItem.ERRORS).reasons())
+                .containsExactly("node2 terminated unexpectedly 2 times, most recently on 2026-04-10 04:20");
+        assertThat(cluster.review().exitCode()).isEqualTo(ExitCode.UNHEALTHY);
+
+        cluster.signOff(ChecklistItem.ERRORS, ago(4));
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void shouldLetNobodySignOffWhatIsStillWrong() {
+        cluster.alerts = PartialResult.of(List.of(new FiredAlert("FollowerLag", "warning", "node3", daysAgo(3), null)));
+        cluster.shelves = ClusterReportFixture.shelf(ago(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
+        cluster.certificateEnd = daysAgo(-13);
+        cluster.tokens = PartialResult.of(List.of(ClusterReportFixture.token("billing", 352, 13)));
+        cluster.findings.add(
+                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("DISK_RESERVE", "no room")));
+        cluster.event("node3", ago(1), HistoryEvent.SNAPSHOT_FAILED);
+        Stream.of(ChecklistItem.values()).forEach(chore -> cluster.signOff(chore, NOW));
+
+        assertThat(due())
+                .containsExactly(
+                        ChecklistItem.ALERTS,
+                        ChecklistItem.DISK,
+                        ChecklistItem.BACKUPS,
+                        ChecklistItem.SNAPSHOTS,
+                        ChecklistItem.TOKENS,
+                        ChecklistItem.RESTORE,
+                        ChecklistItem.SECURITY);
+
+        cluster.snapshot = NOW;
+        assertThat(verdict(ChecklistItem.SNAPSHOTS)).isEqualTo(ChecklistVerdict.NOTE);
+    }
+
+    @Test
+    void shouldEndAPersonsTaskWithASignOffOrWithTheCommandThatDoesIt() {
+        cluster.age = Duration.ofDays(100);
+        cluster.event("node1", daysAgo(99), HistoryEvent.STARTED, "version", "1.2.0");
+        cluster.event("node1", daysAgo(93), HistoryEvent.FAILED);
+        cluster.event("node1", daysAgo(40), HistoryEvent.STARTED, "version", "1.3.0");
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "bench run", false));
+        assertThat(due())
+                .containsExactly(
+                        ChecklistItem.DOCS,
+                        ChecklistItem.SECURITY,
+                        ChecklistItem.PERFORMANCE,
+                        ChecklistItem.RECOVERY,
+                        ChecklistItem.RUNBOOKS);
+
+        cluster.signOff(ChecklistItem.DOCS, daysAgo(39));
+        cluster.signOff(ChecklistItem.RUNBOOKS, daysAgo(39));
+        cluster.signOff(ChecklistItem.SECURITY, daysAgo(91));
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "bench run", true));
+        cluster.commands.add(new CompletedCommand(daysAgo(2), "restore run", false));
+        assertThat(due()).isEmpty();
+
+        cluster.signOff(ChecklistItem.SECURITY, daysAgo(93));
+        assertThat(due()).containsExactly(ChecklistItem.SECURITY);
+    }
+
+    @Test
+    void shouldCompareWithTheEquallyLongTimeBefore() {
+        cluster.spoiler = (node, time, figures) -> {
+            if (time.isAfter(ago(30 * 24 + 1))) {
+                figures.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
+            }
+        };
+
+        assertThat(cluster.item(ChecklistItem.SPEED).trend()).isEqualTo("requests up 50%; put p99 up 4,900%");
+        assertThat(due()).containsExactly(ChecklistItem.SPEED);
+    }
+
+    @Test
+    void shouldTellAnOutageFromAChangeOfLeader() {
+        Instant hour = HistoryResolution.HOUR.startOf(ago(3));
+        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
+        assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.GOOD);
+
+        cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 400L : 0);
+        assertThat(cluster.item(ChecklistItem.ERRORS).reasons())
+                .containsExactly("1,200 requests failed or were rejected in the hour starting 2026-04-10 06:00");
+    }
+
+    @Test
+    void shouldMakeCapacityDueAMonthBeforeADiskIsFull() {
+        cluster.spoiler = (node, time, figures) -> {
+            if (node.equals("node2")) {
+                figures.put(
+                        HistoryMetric.FREE_BYTES,
+                        20 * GIB + Duration.between(time, NOW).toHours() * GIB / 24);
+            }
+        };
+
+        assertThat(due()).containsExactly(ChecklistItem.CAPACITY);
+        assertThat(cluster.item(ChecklistItem.CAPACITY).reasons().get(0))
+                .startsWith("the disk of node2 will be full around 2026-04-");
+    }
+
+    @Test
+    void shouldPointOutGuessingAndNewAdministrators() {
+        cluster.requests.add(new AuditLogRequest(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new AuditLogRequest(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
+        cluster.requests.add(new AuditLogRequest(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
+        assertThat(cluster.item(ChecklistItem.AUDIT).reasons()).containsExactly("new identities in this period: eve");
+        assertThat(due()).isEmpty();
+
+        cluster.requests.add(new AuditLogRequest(daysAgo(3), "anonymous", "10.0.0.9", "GET /keys", false, 700));
+        assertThat(due()).containsExactly(ChecklistItem.AUDIT);
+    }
+
+    @Test
+    void shouldLeaveOutThePrefixesThatARefusalNames() {
+        String refusal = "this request needs the role monitor, but the token's role is write planted/";
+        cluster.findings.add(
+                new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("REFUSED", refusal)));
+
+        assertThat(cluster.item(ChecklistItem.ALERTS).reasons())
+                .containsExactly("node1: this request needs the role monitor");
+    }
+
+    @Test
+    void shouldNotNagAboutWhatWasChosen() {
+        cluster.protection = SecurityMode.OPEN;
+        cluster.tokens = PartialResult.of(List.of(
+                ClusterReportFixture.token("for-a-week", 2, 5),
+                new TokenUsageSummary("backup-main", daysAgo(500), Optional.empty(), true, false, true)));
+
+        assertThat(due()).isEmpty();
+        assertThat(verdict(ChecklistItem.SECURITY)).isEqualTo(ChecklistVerdict.NOTE);
+    }
+}

@@ -1,0 +1,206 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.command.Bytes;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.AgentException;
+import io.raftkv.ctl.base.client.KeyTtl;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whatever was there before and is there now: keys come back as they were, and none that changed meanwhile. */
+final class KeyRestoreDiffTest {
+    private static final int KEYS = 700;
+    private static final String PREFIX = "app/é ";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldWriteExactlyWhatIsWantedAndLeaveWhatChangedMeanwhile() throws Exception {
+        Campaign.of("keys brought back", 6, 200).forEachSeed(this::run);
+    }
+
+    /** Lists come from spreadsheets, from Windows, and out of other commands. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            app/a\\r      | app/a
+            \uFEFFapp/a  | app/a
+            ' app/a '     | app/a
+            "app/a"       | app/a
+            /app/a        | app/a
+            APP/a         | app/a
+            app/gru\u0308n | app/gr\u00FCn
+            app/a,app/b   | app/a app/b
+            app/*         |
+            app/none      |
+            """)
+    void shouldNameWhatWasProbablyMeant(String escaped, String meant) throws Exception {
+        String key = escaped.translateEscapes();
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            put(then, "app/a", 1);
+            put(then, "app/gr\u00FCn", 1);
+            put(now, "app/now", 1);
+
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    then, now, List.of("app/n", "nowhere/"), List.of("app/a", key), directory.resolve("changes"));
+
+            assertThat(changes.found(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
+            assertThat(changes.absent())
+                    .containsExactly(
+                            new AbsentKey("nowhere/", null),
+                            new AbsentKey(key, meant == null ? null : meant.translateEscapes()));
+        }
+    }
+
+    @Test
+    void shouldNeverTouchAKeyThatBelongsToASessionThenOrNow() throws Exception {
+        KeyTtl bound = new KeyTtl.OfSession("58");
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            put(past, "l/released", "then", bound);
+            put(present, "l/taken", "now", bound);
+            put(past, "l/was-plain", "then", KeyTtl.PERMANENT);
+            put(present, "l/was-plain", "now", bound);
+            put(past, "l/is-plain", "then", bound);
+            put(present, "l/is-plain", "now", KeyTtl.PERMANENT);
+            put(past, "l/plain", "then", KeyTtl.PERMANENT);
+            put(present, "named", "now", bound);
+
+            KeyRestoreDiff changes =
+                    KeyRestoreDiff.compare(then, now, List.of("l/"), List.of("named"), directory.resolve("changes"));
+            KeyRestoreResult written = changes.write(now, kind -> true, () -> {});
+
+            assertThat(written.count()).isEqualTo(1);
+            assertThat(present.value("l/plain")).isEqualTo("then");
+            assertThat(present.value("l/released")).isNull();
+            assertThat(List.of("l/taken", "l/was-plain", "l/is-plain", "named"))
+                    .allSatisfy(key -> assertThat(present.value(key)).isEqualTo("now"));
+            assertThat(changes.ofSessions().count()).isEqualTo(5);
+            assertThat(changes.absent()).isEmpty();
+        }
+    }
+
+    /** Several keys travel in a batch, a single one as a put. */
+    @ParameterizedTest
+    @CsvSource({"t/, 4", "t/gone, 1"})
+    void shouldBringKeysBackWithTheTimeThatTheyHadLeft(String prefix, int count) throws Exception {
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            put(past, "t/gone", "v", new KeyTtl.Timed(90_500));
+            put(past, "t/due", "v", new KeyTtl.Timed(0));
+            put(past, "t/older", "v", new KeyTtl.Timed(9_000));
+            put(present, "t/older", "v", new KeyTtl.Timed(4_000));
+            put(past, "t/got-ttl", "v", KeyTtl.PERMANENT);
+            put(present, "t/got-ttl", "v", new KeyTtl.Timed(4_000));
+            put(present, "t/new", "v", new KeyTtl.Timed(4_000));
+
+            KeyRestoreDiff changes =
+                    KeyRestoreDiff.compare(then, now, List.of(prefix), List.of(), directory.resolve("changes"));
+
+            assertThat(changes.write(now, kind -> true, () -> {}).count()).isEqualTo(count);
+            assertThat(present.life("t/gone")).isEqualTo(new KeyTtl.Timed(90_500));
+            assertThat(present.life("t/older")).isEqualTo(new KeyTtl.Timed(4_000));
+            if (count > 1) {
+                assertThat(present.life("t/due")).isEqualTo(new KeyTtl.Timed(1_000));
+                assertThat(present.life("t/got-ttl")).isEqualTo(KeyTtl.PERMANENT);
+                assertThat(present.value("t/new")).isNull();
+            }
+        }
+    }
+
+    private void run(long seed) throws Exception {
+        Random random = new Random(seed);
+        try (FakeCluster past = FakeCluster.of(1);
+                FakeCluster present = FakeCluster.of(1);
+                AgentClient then = client(past);
+                AgentClient now = client(present)) {
+            for (int i = 0; i < KEYS; i++) {
+                int before = random.nextInt(3);
+                put(then, key(i), before);
+                put(now, key(i), random.nextBoolean() ? before : random.nextInt(3));
+            }
+            put(now, "other", 1);
+            Set<KeyDiffKind> wanted = EnumSet.of(KeyDiffKind.DELETED);
+            for (KeyDiffKind kind : List.of(KeyDiffKind.CHANGED, KeyDiffKind.CREATED)) {
+                if (random.nextBoolean()) {
+                    wanted.add(kind);
+                }
+            }
+
+            KeyRestoreDiff changes =
+                    KeyRestoreDiff.compare(then, now, List.of(PREFIX), List.of(), directory.resolve("changes" + seed));
+            Set<String> meanwhile = new TreeSet<>();
+            for (int i = 0; i < random.nextInt(4); i++) {
+                meanwhile.add(key(random.nextInt(KEYS)));
+            }
+            meanwhile.forEach(key -> put(now, key, 9));
+            KeyRestoreResult written = changes.write(now, wanted::contains, () -> {});
+
+            assertThat(meanwhile).containsAll(written.leftAlone().shown());
+            for (int i = 0; i < KEYS; i++) {
+                int before = value(then, key(i));
+                int after = value(now, key(i));
+                if (meanwhile.contains(key(i))) {
+                    assertThat(after).as(key(i)).isEqualTo(9);
+                } else if (before != after) {
+                    KeyDiffKind left =
+                            before == 0 ? KeyDiffKind.CREATED : after == 0 ? KeyDiffKind.DELETED : KeyDiffKind.CHANGED;
+                    assertThat(wanted).as(key(i)).doesNotContain(left);
+                }
+            }
+            assertThat(value(now, "other")).isEqualTo(1);
+        }
+    }
+
+    private static AgentClient client(FakeCluster cluster) {
+        return AgentClient.of(
+                Context.of("fake", List.of(cluster.node(1).url())), Optional.empty(), Duration.ofSeconds(30));
+    }
+
+    private static String key(int number) {
+        return PREFIX + number;
+    }
+
+    private static void put(FakeCluster cluster, String key, String value, KeyTtl life) {
+        cluster.put(Bytes.utf8(key), value.getBytes(StandardCharsets.UTF_8), life);
+    }
+
+    /** @param value 0 for none */
+    private static void put(AgentClient client, String key, int value) {
+        if (value > 0) {
+            client.put(key.getBytes(StandardCharsets.UTF_8), new byte[] {(byte) value, -1}, WriteCondition.ALWAYS);
+        }
+    }
+
+    private static int value(AgentClient client, String key) {
+        try {
+            return client.read(key.getBytes(StandardCharsets.UTF_8), false).value()[0];
+        } catch (AgentException absent) {
+            return 0;
+        }
+    }
+}

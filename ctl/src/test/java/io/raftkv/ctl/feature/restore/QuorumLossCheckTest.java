@@ -1,0 +1,134 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Data is only given up where a majority of the voters cannot be brought back. */
+final class QuorumLossCheckTest {
+    /** One to seven voters, each of them whole, damaged or gone: 3,279 clusters. */
+    @Test
+    void shouldBeALossExactlyWhenTooFewVotersAreWhole() {
+        int clusters = 0;
+        for (int voters = 1; voters <= 7; voters++) {
+            for (int states = 0; states < Math.pow(3, voters); states++) {
+                clusters++;
+                QuorumLossCheck loss = cluster(voters, states);
+                long whole = loss.survivors().stream()
+                        .filter(each -> each.health() == SurvivorHealth.WHOLE)
+                        .count();
+                if (!loss.survivors().isEmpty() && 2 * whole <= voters) {
+                    assertThatCode(loss::require)
+                            .as("%s whole of %s", whole, voters)
+                            .doesNotThrowAnyException();
+                } else {
+                    assertThat(refusal(loss).exitCode()).isEqualTo(ExitCode.REFUSED);
+                }
+                assertThat(loss.missing()).hasSize(voters - loss.survivors().size());
+            }
+        }
+        assertThat(clusters).isEqualTo(3_279);
+    }
+
+    private static QuorumLossCheck cluster(int voters, int states) {
+        List<Survivor> survivors = new ArrayList<>();
+        List<KnownMember> members = new ArrayList<>();
+        int rest = states;
+        for (int number = 1; number <= voters; number++, rest /= 3) {
+            members.add(new KnownMember("node" + number, true));
+            if (rest % 3 > 0) {
+                SurvivorHealth health = rest % 3 == 1 ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
+                survivors.add(SurvivorSelectionTest.survivor("node" + number, 1, 1, health));
+            }
+        }
+        return new QuorumLossCheck(survivors, Set.of(), members);
+    }
+
+    private static CtlException refusal(QuorumLossCheck loss) {
+        try {
+            loss.require();
+        } catch (CtlException e) {
+            return e;
+        }
+        throw new AssertionError("was taken for a loss: " + loss);
+    }
+
+    @Test
+    void shouldNotCountTheVoteOfWhoHasNone() {
+        List<KnownMember> members = List.of(
+                new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", false));
+        Survivor voter = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor learner = SurvivorSelectionTest.survivor("node3", 1, 1, SurvivorHealth.WHOLE);
+
+        assertThatCode(new QuorumLossCheck(List.of(voter, learner), Set.of(), members)::require)
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldSayWhatToStartInstead() {
+        List<KnownMember> members =
+                List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
+        List<Survivor> survivors = List.of(
+                SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE),
+                SurvivorSelectionTest.survivor("node2", 1, 1, SurvivorHealth.WHOLE));
+
+        assertThat(refusal(new QuorumLossCheck(survivors, Set.of("node2"), members))
+                        .remedy())
+                .hasValue("start the stopped nodes to regain quorum without data loss: raftkvctl node start node2");
+    }
+
+    @Test
+    void shouldRefuseSurvivorsOfTwoClusters() {
+        Survivor one = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor other =
+                new Survivor("node2", "d", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
+
+        assertThatThrownBy(new QuorumLossCheck(List.of(one, other), Set.of(), List.of())::require)
+                .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
+    }
+
+    /** Its agent runs and answers, and the files of it would say no more than that it was left behind. */
+    @Test
+    void shouldNotCountWhatIsLeftOfAnEarlierEpoch() {
+        List<KnownMember> members =
+                List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
+        Survivor member =
+                new Survivor("node2", "c", 2, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
+        Survivor old =
+                new Survivor("node3", "c", 1, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
+
+        assertThatCode(new QuorumLossCheck(List.of(member, old), Set.of(), members)::require)
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldRefuseWhenSomebodyElseIsAhead() {
+        Survivor fenced = new Survivor(
+                "node2", "c", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.UNUSABLE, 7, "superseded", List.of());
+        Survivor old = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
+        Survivor ahead =
+                new Survivor("node1", "c", 7, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
+
+        assertThatThrownBy(new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of())::require)
+                .hasMessageContaining("node2 is outdated");
+        assertThatCode(new QuorumLossCheck(List.of(ahead, fenced), Set.of(), List.of())::require)
+                .as("the one that is ahead survives")
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldNotGiveUpWhatIsThereOrNeverWas() {
+        QuorumLossCheck loss = cluster(3, 1);
+
+        assertThatCode(() -> loss.requireLost(Set.of("node2"))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> loss.requireLost(Set.of("node1"))).hasMessageContaining("node1 is not lost");
+        assertThatThrownBy(() -> loss.requireLost(Set.of("node9"))).hasMessageContaining("no member node9");
+    }
+}

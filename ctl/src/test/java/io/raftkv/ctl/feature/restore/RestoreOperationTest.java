@@ -1,0 +1,91 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.Json;
+import io.raftkv.ctl.base.journal.JournalRecord;
+import io.raftkv.ctl.base.journal.JournalRetention;
+import io.raftkv.ctl.base.journal.LockedOperation;
+import io.raftkv.ctl.base.journal.Operation;
+import io.raftkv.ctl.base.journal.OperationStore;
+import io.raftkv.ctl.base.journal.OperatorIdentity;
+import io.raftkv.ctl.base.journal.Procedure;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.testing.NoOpStep;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a restore that fails takes itself back, and what that would cost. */
+final class RestoreOperationTest {
+    private static final int FOUNDS = 4;
+
+    @TempDir
+    private Path directory;
+
+    private LockedOperation open;
+    private final RestoreOperation kind = new RestoreOperation(null);
+
+    @BeforeEach
+    void begin() throws IOException {
+        RestoreParameters parameters = new RestoreParameters(
+                "/backup/a.tar.gz",
+                List.of(),
+                null,
+                new RestorePointSummary("7f3a", 1, 100, 1000, "00", 7, 0, List.of()),
+                null,
+                "prod",
+                List.of(
+                        new RestoreDestination("node1", "/data", "/data.backup.1", true),
+                        new RestoreDestination("node2", "/data", null, true)),
+                0,
+                null);
+        assertThat(parameters.foundingStep()).isEqualTo(FOUNDS);
+        List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")
+                .<Step>map(NoOpStep::new)
+                .toList();
+        Procedure procedure = new Procedure(
+                "restore",
+                "Restore prod",
+                "prod",
+                Optional.empty(),
+                Json.mapper().valueToTree(parameters),
+                steps,
+                List.of());
+        open = new OperationStore(new LocalDisk(), directory, Clock.systemUTC(), JournalRetention.DEFAULT)
+                .begin(procedure, "9f2c", "prod", new OperatorIdentity("eva", null, "ops1", null), "test");
+    }
+
+    @Test
+    void shouldTakeItselfBackOnlyWhileNobodyCanHaveWritten() throws IOException {
+        Operation fresh = open.operation();
+        assertThat(kind.isTakenBackAfter(fresh, 3)).isTrue();
+        assertThat(kind.isTakenBackAfter(fresh, FOUNDS)).isTrue();
+        assertThat(kind.isTakenBackAfter(fresh, FOUNDS + 1)).isFalse();
+        assertThat(kind.lossOfAbort(fresh)).isEmpty();
+        assertThat(kind.hasStopped(fresh)).isFalse();
+
+        open.append(new JournalRecord.Intended(RestoreSteps.STOP, 1_600_000_000_000L));
+
+        assertThat(kind.hasStopped(open.operation())).isTrue();
+        assertThat(kind.isTakenBackAfter(open.operation(), 3)).isTrue();
+
+        open.append(new JournalRecord.Intended(FOUNDS - 1, 1_700_000_000_000L));
+
+        // It may have booted since, and founded the cluster, before anybody went on with the operation.
+        Operation killedThen = open.operation();
+        assertThat(kind.isTakenBackAfter(killedThen, 3)).isFalse();
+        assertThat(kind.isTakenBackAfter(killedThen, FOUNDS)).isFalse();
+        assertThat(kind.lossOfAbort(killedThen))
+                .singleElement()
+                .asString()
+                .contains("since 2023-11-14T22:13:20Z", "/data.aborted-9f2c on node1");
+    }
+}

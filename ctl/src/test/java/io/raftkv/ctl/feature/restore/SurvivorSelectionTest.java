@@ -1,0 +1,137 @@
+package io.raftkv.ctl.feature.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.command.LogPosition;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Raft §5.4.1 decides who reaches furthest; damage decides who is asked at all. */
+final class SurvivorSelectionTest {
+    private static final int SURVIVORS = 3;
+
+    /** Every three survivors with terms 1 to 2, indexes 1 to 3, and each kind of health: 5,832 clusters. */
+    @Test
+    void shouldChooseTheLaterTermThenTheLongerLogAmongTheUsable() {
+        int clusters = 0;
+        for (List<Survivor> survivors : everyCluster()) {
+            clusters++;
+            List<Survivor> usable = survivors.stream()
+                    .filter(each -> each.health() != SurvivorHealth.UNUSABLE)
+                    .toList();
+            if (usable.isEmpty()) {
+                assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.empty()))
+                        .isInstanceOfSatisfying(
+                                CtlException.class,
+                                e -> assertThat(e.exitCode()).isEqualTo(ExitCode.DAMAGED));
+                continue;
+            }
+            SurvivorSelection choice = SurvivorSelection.among(survivors, Optional.empty());
+            Survivor chosen = choice.chosen();
+            assertThat(usable).contains(chosen);
+            for (Survivor other : usable) {
+                boolean further = other.extent().term() > chosen.extent().term()
+                        || other.extent().term() == chosen.extent().term()
+                                && other.extent().index() > chosen.extent().index();
+                assertThat(further).as("%s instead of %s", other, chosen).isFalse();
+            }
+            requireWordsForWhatIsGivenUp(survivors, choice);
+            List<Survivor> mirrored = new ArrayList<>(survivors);
+            Collections.reverse(mirrored);
+            assertThat(SurvivorSelection.among(mirrored, Optional.empty()).chosen())
+                    .as("whoever is asked first")
+                    .isEqualTo(chosen);
+        }
+        assertThat(clusters).isEqualTo(5_832);
+    }
+
+    /** A log that grew longer in an older term holds what the newer one has replaced. */
+    @Test
+    void shouldCompareABackupAsTwoLogsAreCompared() {
+        Survivor survivor = survivor("a", 4, 120, SurvivorHealth.WHOLE);
+
+        assertThat(survivor.isBehind(1, new LogPosition(5, 100)))
+                .as("later term")
+                .isTrue();
+        assertThat(survivor.isBehind(1, new LogPosition(3, 200)))
+                .as("older term")
+                .isFalse();
+        assertThat(survivor.isBehind(1, new LogPosition(4, 121))).isTrue();
+        assertThat(survivor.isBehind(1, new LogPosition(4, 120))).isFalse();
+        assertThat(survivor.isBehind(2, new LogPosition(1, 1)))
+                .as("later epoch")
+                .isTrue();
+        assertThat(survivor.isBehind(0, new LogPosition(9, 900)))
+                .as("older epoch")
+                .isFalse();
+        Survivor running =
+                new Survivor("a", "c", 1, SurvivorLogExtent.told(120, 110), SurvivorHealth.WHOLE, 0, null, List.of());
+        assertThat(running.isBehind(1, new LogPosition(5, 100)))
+                .as("term not known")
+                .isFalse();
+        assertThat(running.isBehind(1, new LogPosition(5, 121))).isTrue();
+    }
+
+    private static void requireWordsForWhatIsGivenUp(List<Survivor> survivors, SurvivorSelection choice) {
+        Survivor chosen = choice.chosen();
+        for (Survivor other : survivors) {
+            boolean further = figure(other) > figure(chosen);
+            assertThat(choice.remarks().stream()
+                            .anyMatch(words -> words.startsWith(other.node()) && words.endsWith("will be lost")))
+                    .as("%s, chosen %s: %s", other, chosen, choice.remarks())
+                    .isEqualTo(further);
+        }
+    }
+
+    /** Greater for who reaches further; indexes are below ten here. */
+    private static long figure(Survivor survivor) {
+        return survivor.extent().term() * 10 + survivor.extent().index();
+    }
+
+    @Test
+    void shouldTakeWhomTheOperatorNamesAndSayWhatThatCosts() {
+        List<Survivor> survivors = List.of(
+                survivor("node1", 2, 3, SurvivorHealth.WHOLE),
+                survivor("node2", 1, 9, SurvivorHealth.WHOLE),
+                survivor("node3", 3, 1, SurvivorHealth.UNUSABLE));
+
+        SurvivorSelection choice = SurvivorSelection.among(survivors, Optional.of("node2"));
+
+        assertThat(choice.chosen().node()).isEqualTo("node2");
+        assertThat(choice.remarks())
+                .anyMatch(words -> words.startsWith("node1 has newer data, up to index 3 of term 2"));
+        assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.of("node3")))
+                .hasMessageContaining("node3: broken");
+        assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.of("node4")))
+                .hasMessageContaining("node4 is not a survivor");
+    }
+
+    private static List<List<Survivor>> everyCluster() {
+        List<List<Survivor>> clusters = new ArrayList<>(List.of(List.of()));
+        for (int number = 1; number <= SURVIVORS; number++) {
+            List<List<Survivor>> larger = new ArrayList<>();
+            for (List<Survivor> smaller : clusters) {
+                for (int state = 0; state < 2 * 3 * SurvivorHealth.values().length; state++) {
+                    List<Survivor> cluster = new ArrayList<>(smaller);
+                    cluster.add(survivor(
+                            "node" + number, 1 + state % 2, 1 + state / 2 % 3, SurvivorHealth.values()[state / 6]));
+                    larger.add(cluster);
+                }
+            }
+            clusters = larger;
+        }
+        return clusters;
+    }
+
+    static Survivor survivor(String node, long term, long index, SurvivorHealth health) {
+        String problem = health == SurvivorHealth.WHOLE ? null : "broken";
+        return new Survivor(
+                node, "c", 1, new SurvivorLogExtent(term, index, null, 0, null), health, 0, problem, List.of());
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftkv.ctl.feature.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.api.node.BinaryFormats;
+import io.raftkv.api.node.VersionResponse;
+import io.raftkv.ctl.base.output.CtlException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class UpgradePreflightTest {
+    private static final Map<String, Integer> FIRST = Map.of("command", 1, "snapshot", 1);
+    private static final Map<String, Integer> TIMED = Map.of("command", 2, "snapshot", 2);
+    private static final BinaryFormats EARLIER = new BinaryFormats("1.1.0", "a", FIRST, FIRST, null);
+    private static final BinaryFormats LATER = new BinaryFormats("1.2.0", "b", FIRST, FIRST, TIMED);
+    private static final VersionResponse UNUSED =
+            new VersionResponse("1.2.0", "b", "", "17", "node1", "", 1, FIRST, FIRST);
+
+    private final Map<String, String> unreadable = new TreeMap<>();
+
+    @Test
+    void shouldKeepTheWayBackOpenUntilTheFirstUse() {
+        UpgradePreflight.compare("node1", UNUSED, EARLIER, unreadable);
+        UpgradePreflight.compare("node1", UNUSED, LATER, unreadable);
+        UpgradePreflight.compare("node1", UNUSED.writing(TIMED), LATER, unreadable);
+
+        assertThat(unreadable).isEmpty();
+    }
+
+    /** Tokens are in the way too, but revoking them would not help. */
+    @Test
+    void shouldSayWhatClosedTheWayBackAndWhatIsLeft() {
+        VersionResponse used = UNUSED.writing(TIMED).writing(Map.of("access", 2));
+
+        assertThatExceptionOfType(CtlException.class)
+                .isThrownBy(() -> UpgradePreflight.compare("node1", used, EARLIER, unreadable))
+                .withMessageContaining("a TTL or a session has been used")
+                .satisfies(refusal -> {
+                    assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);
+                    assertThat(refusal.remedy().orElseThrow())
+                            .contains("kv export", "before the first TTL or session was used");
+                });
+    }
+}

@@ -1,0 +1,122 @@
+package io.raftkv.ctl.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.api.ExitCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code cluster create --access closed} on bare machines. Each test goes on where the one before it ended. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class LabSecuredClusterCreateIT {
+    @TempDir
+    private static Path directory;
+
+    private static Lab lab;
+    private static LabOperator operator;
+    private static String agent;
+
+    @BeforeAll
+    static void upLab() throws Exception {
+        agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
+        lab = Lab.upBare(3);
+        operator = new LabOperator(lab, directory, lab.sshConfiguration());
+    }
+
+    @AfterAll
+    static void downLab() throws Exception {
+        lab.close();
+    }
+
+    private static String on(String host, String command) throws Exception {
+        return lab.require("exec", host, "bash", "-c", command);
+    }
+
+    private static String[] create(String file, String words) {
+        return Stream.concat(Stream.of("cluster", "create", "--yes", "--package", file), Stream.of(words.split(" ")))
+                .toArray(String[]::new);
+    }
+
+    @Test
+    @Order(1)
+    void shouldRefuseAnAgentThatIsTooOldBeforeAnythingIsInstalled() throws Exception {
+        Path old = Files.writeString(
+                directory.resolve("kvstore"), "#!/bin/sh\necho raftkv-agent 1.0.0 revision=3b9aaa9c5ae4 java=17\n");
+
+        String shown = operator.end(ExitCode.REFUSED, create(old.toString(), "node1 --name lab --access closed"));
+
+        assertThat(shown).contains("1.0.0 is too old", "--access unsecured");
+        assertThat(directory.resolve("ca")).doesNotExist();
+        assertThat(on("node1", "ls -A /usr/local/bin /var/lib/raftkvctl")).doesNotContain("kvstore", "incoming");
+    }
+
+    @Test
+    @Order(2)
+    void shouldMakeAClusterThatIsClosedFromItsFirstStartOnAndLetItGrow() throws Exception {
+        operator.killBehind(
+                "start node1", create(agent, "node1 node2 --name lab --access closed --tls-name kv.example.com"));
+        String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
+        operator.succeed("join", "node3", "node3", "--install", "--yes");
+
+        assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3");
+        assertThat(operator.succeed("tls", "show")).contains("both", "kv.example.com");
+        operator.succeed("kv", "put", "closed", "1");
+        String read = "curl -s -o /dev/null -w '%{http_code}' --cacert /etc/raftkv/tls/ca.pem ";
+        assertThat(on("node1", read + "https://node3:8080/keys/closed")).isEqualTo("401");
+        assertThat(on("node1", read + "http://node2:8080/keys/closed; true")).isNotEqualTo("200");
+        assertThat(on("node2", "cd /etc/raftkv; ls -A tls; stat -c '%a %U:%G' tls/node.pem raftkv.env"))
+                .isEqualTo("ca.pem\nnode.pem\n640 root:raftkv\n640 root:raftkv\n");
+        String secret = on("node3", "sed -n s/^RAFTKV_JWT_SECRET=//p /etc/raftkv/raftkv.env")
+                .strip();
+        assertThat(secret).hasSizeGreaterThan(32);
+        assertThat(shown).doesNotContain(secret);
+        assertThat(on("node1", "cat /etc/raftkv/raftkv.env")).contains(secret);
+        assertThat(on("node1", "journalctl --no-pager; cat /etc/raftkv/*.before /etc/raftkv/config.yaml"))
+                .doesNotContain(secret);
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readString(file)).as("%s", file).doesNotContain(secret);
+            }
+        }
+    }
+
+    @Test
+    @Order(3)
+    void shouldTrustNoCaOfAnEarlierClusterAndPutItBackInARollback() throws Exception {
+        operator.succeed("cluster", "destroy", "--confirm", "lab");
+        String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
+        String before = on("node1", files);
+
+        operator.killBehind("node1: configure it", create(agent, "node1 --name other --access closed"));
+        assertThat(on("node1", "cat /etc/raftkv/tls/ca.pem"))
+                .isEqualTo(Files.readString(directory.resolve("ca/other/ca.pem")));
+        operator.succeed("op", "abort", operator.unfinished(), "--yes");
+
+        assertThat(on("node1", files)).isEqualTo(before);
+    }
+
+    @Test
+    @Order(4)
+    void shouldCreateClosedAndOpenClustersUnderTheNameOfADestroyedOne() throws Exception {
+        operator.succeed("context", "remove", "lab");
+        assertThat(operator.succeed(create(agent, "node1 --name lab")))
+                .contains("will be unsecured", "--access secured");
+        assertThat(on("node1", "curl -s -X PUT -d 1 -o /dev/null -w '%{http_code}' http://node1:8080/keys/open"))
+                .startsWith("20");
+
+        for (String access : List.of("closed", "closed", "open")) {
+            operator.succeed("cluster", "destroy", "--confirm", "lab");
+            operator.succeed(create(agent, "node1 --name lab --access " + access));
+            operator.succeed("kv", "put", access, "1");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkv.ctl.service.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.raftkv.api.Json;
+import io.raftkv.api.history.HistoryEvent;
+import io.raftkv.api.history.HistoryResolution;
+import io.raftkv.api.history.HistoryResponse;
+import io.raftkv.ctl.base.cluster.ClusterStatus;
+import io.raftkv.ctl.base.cluster.NodeStatus;
+import io.raftkv.ctl.cli.GlobalOptions;
+import io.raftkv.ctl.cli.Invocation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class HistoryClientTest {
+    private static final Duration AHEAD = Duration.ofHours(1);
+
+    /** An agent whose clock is ahead, and that remembers one event. */
+    private static HttpServer agent(HistoryEvent event) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
+        server.createContext("/admin/history", exchange -> {
+            try (exchange) {
+                Instant until =
+                        Instant.parse(exchange.getRequestURI().getQuery().replaceFirst(".*until=", ""));
+                List<HistoryEvent> events = event.time().isBefore(until) ? List.of(event) : List.of();
+                byte[] answer = Json.mapper()
+                        .writeValueAsBytes(HistoryResponse.of(
+                                Instant.now().plus(AHEAD), null, HistoryResolution.MINUTE, List.of(), events, 0));
+                exchange.sendResponseHeaders(200, answer.length);
+                exchange.getResponseBody().write(answer);
+            }
+        });
+        server.start();
+        return server;
+    }
+
+    @Test
+    void shouldAskANodeByItsOwnClock(@TempDir Path home) throws IOException {
+        Instant now = Instant.now();
+        HistoryEvent recent = HistoryEvent.of(now.minusSeconds(300).plus(AHEAD), HistoryEvent.FILES_GONE);
+        HttpServer server = agent(recent);
+        String url = "http://127.0.0.1:" + server.getAddress().getPort();
+        NodeStatus node = Json.mapper()
+                .convertValue(
+                        Map.of(
+                                "id",
+                                "node1",
+                                "state",
+                                "up",
+                                "http",
+                                url,
+                                "votes",
+                                true,
+                                "answers_leader",
+                                true,
+                                "problems",
+                                List.of()),
+                        NodeStatus.class);
+        Map<String, String> environment = Map.of("HOME", home.toString(), "RAFTKVCTL_ENDPOINTS", url);
+        try (Invocation invocation = new Invocation(null, new GlobalOptions(), environment, null)) {
+            NodeHistory past = invocation
+                    .history(
+                            new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
+                            false)
+                    .of(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
+
+            assertThat(past.events()).containsExactly(recent);
+            assertThat(past.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));
+        } finally {
+            server.stop(0);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftkv.ctl.service.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BackupMetricsFileTest {
+    private static final Instant MADE = Instant.parse("2026-01-01T00:00:00Z");
+    private static final String LABELS = "{cluster=\"prod\",repo=\"main\",kind=\"%s\"} ";
+
+    private static final RepositoryIdentity MAIN =
+            new RepositoryIdentity("main", new RepositoryAddress("/mnt/old"), true);
+
+    @TempDir
+    private Path directory;
+
+    private BackupMetricsFile metrics(RepositoryIdentity owner) throws IOException {
+        return BackupMetricsFile.ofBackups(new LocalDisk(), directory, "prod", owner);
+    }
+
+    private List<String> samples() throws IOException {
+        return samples("full");
+    }
+
+    private List<String> samples(String kind) throws IOException {
+        return Files.readAllLines(directory.resolve("raftkv_backup_prod_main.prom")).stream()
+                .filter(line -> line.contains(LABELS.formatted(kind)))
+                .map(line -> line.replace("raftkv_backup_", "").replace(LABELS.formatted(kind), " "))
+                .toList();
+    }
+
+    @Test
+    void shouldSetStampsOfSuccessBySuccessOnly() throws IOException {
+        BackupMetricsFile file = metrics(MAIN);
+
+        file.failed(BackupMetricKind.FULL, 9);
+        assertThat(samples()).containsExactly("last_exit_code 9", "failures_total 1");
+
+        file.succeeded(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        List<String> stamps = List.of(
+                "last_success_timestamp_seconds 1767225600.000", "last_verified_timestamp_seconds 1767225600.000");
+        assertThat(samples())
+                .containsAll(stamps)
+                .contains("size_bytes 4", "duration_seconds 2.500", "last_exit_code 0", "failures_total 1")
+                .noneMatch(line -> line.contains("drill"));
+
+        file.failed(BackupMetricKind.FULL, 11);
+        assertThat(samples()).containsAll(stamps).contains("last_exit_code 11", "failures_total 2");
+    }
+
+    /** Its schedule was installed, and no copy ever came: nobody looks there before the day when it is needed. */
+    @Test
+    void shouldRingForARepositoryThatNeverGotACopy() throws IOException {
+        BackupMetricsFile file = metrics(MAIN);
+
+        file.failed(BackupMetricKind.COPY, 14);
+
+        assertThat(samples()).containsExactly("last_verified_timestamp_seconds 0");
+        assertThat(samples("copy")).containsExactly("last_exit_code 14", "failures_total 1");
+        file.succeeded(BackupMetricKind.COPY, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        file.failed(BackupMetricKind.COPY, 14);
+        assertThat(samples()).contains("last_verified_timestamp_seconds 1767225600.000");
+    }
+
+    /** Who looks for the last backup that stands alone must not be told of the last one of any kind. */
+    @Test
+    void shouldTellIncrementalBackupsFromFullOnes() throws IOException {
+        BackupMetricsFile file = metrics(MAIN);
+        CatalogEntry full = CatalogEntryFixtures.verified(MADE, null);
+        CatalogEntry incremental = CatalogEntryFixtures.verified(MADE.plusSeconds(60), full.id())
+                .withDrill(BackupCheckResult.good(MADE.toEpochMilli(), VerificationLevel.RESTORED));
+
+        file.succeeded(BackupMetricKind.INCREMENTAL, List.of(full, incremental), 2500);
+        file.failed(BackupMetricKind.INCREMENTAL, 9);
+
+        assertThat(samples("full"))
+                .containsExactly(
+                        "last_success_timestamp_seconds 1767225600.000",
+                        "last_verified_timestamp_seconds 1767225600.000",
+                        "size_bytes 4");
+        assertThat(samples("incremental"))
+                .containsExactly(
+                        "last_success_timestamp_seconds 1767225660.000",
+                        "last_verified_timestamp_seconds 1767225660.000",
+                        "last_drill_timestamp_seconds 1767225600.000",
+                        "size_bytes 4",
+                        "duration_seconds 2.500",
+                        "last_exit_code 9",
+                        "failures_total 1");
+        assertThat(Files.readAllLines(directory.resolve("raftkv_backup_prod_main.prom")))
+                .as("what the format allows once for each name")
+                .filteredOn(line -> line.startsWith("# TYPE"))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldBeReadableByTheCollectorAndLeaveNothingElse() throws IOException {
+        metrics(MAIN).failed(BackupMetricKind.FULL, 1);
+
+        assertThat(directory.toFile().list()).containsExactly("raftkv_backup_prod_main.prom");
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(directory.resolve("raftkv_backup_prod_main.prom"))))
+                .isEqualTo("rw-r--r--");
+    }
+
+    /** Else a good backup in one of them would keep the alarm for the other quiet. */
+    @Test
+    void shouldKeepRepositoriesApartWhoseDirectoriesHaveTheSameName() throws IOException {
+        RepositoryIdentity first = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/a/backups"), false);
+        RepositoryIdentity second = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/b/backups"), false);
+        metrics(first).failed(BackupMetricKind.FULL, 9);
+
+        metrics(second).succeeded(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        BackupMetricsFile.ofDrills(new LocalDisk(), directory, "prod", second).failed(BackupMetricKind.DRILL, 11);
+        metrics(first).failed(BackupMetricKind.FULL, 9);
+
+        Path plain = directory.resolve("raftkv_backup_prod_backups.prom");
+        String other = "raftkv_backup_prod_" + second.longerName();
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder(plain.getFileName().toString(), other + ".prom", other + "_drill.prom");
+        assertThat(plain).content().contains("failures_total{cluster=\"prod\",repo=\"backups\",kind=\"full\"} 2");
+        assertThat(directory.resolve(other + ".prom")).content().contains("repo=\"" + second.longerName() + "\"");
+    }
+
+    /** Its figures go on where they were: under another label, the old ones would grow older for ever. */
+    @Test
+    void shouldKnowANamedRepositoryAgainThatHasMoved() throws IOException {
+        metrics(MAIN).failed(BackupMetricKind.FULL, 9);
+
+        metrics(new RepositoryIdentity("main", new RepositoryAddress("/mnt/new"), true))
+                .failed(BackupMetricKind.FULL, 9);
+
+        assertThat(samples()).contains("failures_total 2");
+        assertThat(directory.toFile().list()).hasSize(1);
+    }
+}

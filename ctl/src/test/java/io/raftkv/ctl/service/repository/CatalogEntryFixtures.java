@@ -1,0 +1,55 @@
+package io.raftkv.ctl.service.repository;
+
+import io.raftkv.command.LogPosition;
+import java.time.Instant;
+
+/** Catalogue entries of archives that need not exist. */
+final class CatalogEntryFixtures {
+    private CatalogEntryFixtures() {}
+
+    static CatalogEntry of(
+            BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification) {
+        return of(id, created, cluster, parent, verification, 20);
+    }
+
+    private static CatalogEntry of(
+            BackupId id, Instant created, String cluster, String parent, BackupCheckResult verification, long last) {
+        return new CatalogEntry(
+                id.value(),
+                id.archive(false),
+                4,
+                "0".repeat(64),
+                null,
+                parent,
+                cluster,
+                1,
+                new LogPosition(1, parent == null ? 10 : 20),
+                parent == null ? 900L : null,
+                new LogPosition(1, last),
+                1000,
+                7,
+                "00112233445566778899aabbccddeeff",
+                last,
+                100,
+                created.toEpochMilli(),
+                "test",
+                verification,
+                null,
+                null);
+    }
+
+    /** @param last index of its last entry */
+    static CatalogEntry reaching(long last, Instant created) {
+        BackupCheckResult good = BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS);
+        return of(BackupId.of(created, 1), created, "one", null, good, last);
+    }
+
+    static CatalogEntry verified(Instant created, String parent) {
+        return of(
+                BackupId.of(created, 1),
+                created,
+                "one",
+                parent,
+                BackupCheckResult.good(created.toEpochMilli(), VerificationLevel.CONTENTS));
+    }
+}

@@ -1,0 +1,375 @@
+package io.raftkv.ctl.service.repository.s3;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.host.FreePorts;
+import io.raftkv.ctl.base.output.RemoteStorageException;
+import io.raftkv.ctl.service.repository.LocalArchiveCache;
+import io.raftkv.ctl.service.repository.s3.FakeS3.Answer;
+import io.raftkv.ctl.testing.Await;
+import io.raftkv.ctl.testing.CtlRun;
+import io.raftkv.ctl.testing.DataDirectoryFixture;
+import io.raftkv.ctl.testing.FakeCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a store does wrong, and what its user is told. */
+final class S3FailuresTest {
+    private static final String ARCHIVE = "b-20261122T020001Z.tar.gz";
+    private static final String PASSWORD = "changeit";
+    /** Two parts. */
+    private static final int BYTES = 20_000_000;
+
+    @TempDir
+    private Path home;
+
+    private FakeS3 store;
+
+    @BeforeEach
+    void start() throws Exception {
+        store = new FakeS3();
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+    }
+
+    private CtlRun run(String address, String... command) {
+        CtlRun.Setup setup = CtlRun.with(home);
+        store.environment().forEach(setup::environment);
+        List<String> all = new ArrayList<>(List.of(command));
+        all.add(address);
+        return setup.run(all.toArray(String[]::new));
+    }
+
+    private CtlRun init() {
+        return run("s3://backups/raftkv", "repo", "init");
+    }
+
+    private static void assertTold(CtlRun run, ExitCode code, String... words) {
+        assertThat(run.err()).contains(words).doesNotContain("Exception", "software.amazon", "secret,");
+        assertThat(run.code()).as(run.err()).isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "404 | NoSuchBucket | none | NOT_FOUND | there is no bucket 'backups' | aws s3 mb s3://backups",
+                "400 | AuthorizationHeaderMalformed | region 'us-east-1' is wrong; expecting 'eu-central-1' | USAGE"
+                        + " | is in another region: eu-central-1 | add region=eu-central-1",
+                "403 | AccessDenied | Access Denied | ACCESS_DENIED | lack permission to list | s3:ListBucket",
+                "403 | AccessDenied | not authorized to perform: kms:Decrypt on the resource | ACCESS_DENIED"
+                        + " | kms:Decrypt on the resource | kms:GenerateDataKey",
+                "403 | AccessDenied | with an explicit deny in a resource-based policy | ACCESS_DENIED"
+                        + " | explicit deny in a resource-based policy | the bucket policy",
+                "403 | InvalidObjectState | no | ACCESS_DENIED | in cold storage | restore-object",
+                "403 | AllAccessDisabled | All access has been disabled | ACCESS_DENIED"
+                        + " | All access has been disabled | ''",
+                "400 | ExpiredToken | expired | ACCESS_DENIED | have expired | aws sso login",
+                "403 | InvalidAccessKeyId | unknown | ACCESS_DENIED | does not recognize the access key | AWS_ACCESS_KEY_ID",
+                "403 | SignatureDoesNotMatch | no | ACCESS_DENIED | the secret key does not match | AWS_SECRET_ACCESS_KEY",
+                "403 | RequestTimeTooSkewed | no | REFUSED | this machine's clock differs | timedatectl",
+                "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later",
+                "400 | SomethingElse | in its own words | FAILURE | SomethingElse: in its own words | ''"
+            })
+    void shouldSayWhatARefusalMeans(
+            int status, String error, String message, ExitCode code, String words, String remedy) {
+        store.trouble(request -> Answer.error(status, error, message));
+
+        assertTold(init(), code, words, remedy);
+    }
+
+    @Test
+    void shouldTellThePermissionsThatAreMissing() {
+        store.trouble(
+                request -> request.method().equals("PUT") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
+        assertTold(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
+
+        store.trouble(request ->
+                request.method().equals("PUT") ? Answer.error(403, "QuotaExceeded", "Quota exceeded") : null);
+        assertTold(init(), ExitCode.NO_ROOM, "no space left in bucket backups", "backup prune");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "403 | QuotaExceeded | NO_ROOM | no space left in bucket backups",
+                "400 | ExpiredToken | ACCESS_DENIED | have expired",
+                "403 | AccessDenied | NOT_WRITABLE | allow s3:PutObject"
+            })
+    void shouldLeaveNothingOfABackupThatIsRefusedOnItsWay(int status, String error, ExitCode code, String words)
+            throws Exception {
+        assertThat(init().code()).isEqualTo(ExitCode.OK);
+        Set<String> before = Set.copyOf(store.objects().keySet());
+        try (FakeCluster cluster = FakeCluster.of(1)) {
+            DataDirectoryFixture.create(home.resolve("data"), DataDirectoryFixture.CLUSTER, 60, 100);
+            cluster.node(1).backupOf(home.resolve("data"), 60);
+            cluster.node(1).applied(100);
+            String[] backUp = {"backup", "create", "--endpoints", cluster.endpoints(), "--repo"};
+            store.trouble(request -> request.bringsPart() ? Answer.error(status, error, error) : null);
+
+            assertTold(run("s3://backups/raftkv", backUp), code, words);
+
+            assertThat(store.uploads()).isZero();
+            assertThat(store.objects().keySet())
+                    .filteredOn(key -> !key.endsWith("last-run.json"))
+                    .containsExactlyInAnyOrderElementsOf(before);
+            store.trouble(request -> null);
+            assertThat(run("s3://backups/raftkv", backUp).code()).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    @Test
+    void shouldRecogniseWhatIsNoStore() {
+        store.trouble(request -> new Answer(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
+        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
+
+        store.trouble(request -> new Answer(405, "<html><body>Method not allowed</body></html>"));
+        assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint");
+    }
+
+    @Test
+    void shouldSayWhyNobodyAnswers() throws Exception {
+        store.trouble(request -> new Answer(0, ""));
+        assertTold(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
+
+        CtlRun closed = run(
+                "s3://backups?endpoint=http://127.0.0.1:" + FreePorts.choose(1).get(0), "repo", "init");
+        assertTold(closed, ExitCode.FAILURE, "is unreachable: Connection refused");
+    }
+
+    /** What most servers without TLS do. */
+    @Test
+    void shouldSayThatAStoreHasNoTls() throws Exception {
+        try (ServerSocket plain = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            Thread answers = new Thread(() -> {
+                while (!plain.isClosed()) {
+                    try (Socket client = plain.accept()) {
+                        client.getInputStream().read();
+                        client.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
+                    } catch (IOException closed) {
+                        return;
+                    }
+                }
+            });
+            answers.start();
+
+            CtlRun secure = run("s3://backups?endpoint=127.0.0.1:" + plain.getLocalPort(), "repo", "init");
+
+            assertTold(
+                    secure,
+                    ExitCode.FAILURE,
+                    "cannot establish a TLS connection to https://127.0.0.1",
+                    "endpoint=http://");
+        }
+    }
+
+    @Test
+    void shouldTrustTheAuthorityInTheAddressAndNoOther() throws Exception {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
+        server.setHttpsConfigurator(new HttpsConfigurator(ownCertificate()));
+        try (FakeS3 secure = new FakeS3(server)) {
+            CtlRun unknown = run("s3://backups?endpoint=" + secure.url(), "repo", "init");
+            assertTold(unknown, ExitCode.FAILURE, "the certificate of https://127.0.0.1", "is not trusted", "ca_file=");
+
+            String address = "s3://backups?endpoint=" + secure.url() + "&ca_file=" + home.resolve("ca.pem");
+            assertThat(run(address, "repo", "init").code()).isEqualTo(ExitCode.OK);
+        }
+    }
+
+    private SSLContext ownCertificate() throws Exception {
+        keytool("-genkeypair -keyalg EC -alias s3 -dname CN=s3 -ext SAN=ip:127.0.0.1");
+        keytool("-exportcert -rfc -alias s3 -file ca.pem");
+        KeyStore keys = KeyStore.getInstance(home.resolve("s3.p12").toFile(), PASSWORD.toCharArray());
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(keys, PASSWORD.toCharArray());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(factory.getKeyManagers(), null, null);
+        return context;
+    }
+
+    private void keytool(String arguments) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of(arguments.split(" ")));
+        command.addAll(List.of("-keystore", "s3.p12", "-storetype", "PKCS12", "-storepass", PASSWORD));
+        Process process = new ProcessBuilder(command).directory(home.toFile()).start();
+        assertThat(process.waitFor()).isZero();
+    }
+
+    @Test
+    void shouldAskForCredentialsAndSettings() {
+        CtlRun none = CtlRun.with(home).run("repo", "init", "s3://backups?endpoint=" + store.url());
+        assertTold(none, ExitCode.ACCESS_DENIED, "no S3 credentials were found", "aws configure");
+
+        assertTold(
+                run("s3://backups?profile=night", "repo", "init"),
+                ExitCode.NOT_FOUND,
+                "there is no profile 'night'",
+                "aws configure --profile night");
+        CtlRun secret = run("s3://backups?secret_key=hunter2", "repo", "init");
+        assertTold(secret, ExitCode.USAGE, "unknown setting 'secret_key'", "credentials belong in an AWS profile");
+        assertThat(secret.err()).doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "aws_access_key_id = AK | 'aws_secret_access_key' was not configured",
+                "credential_process = /bin/false | get-caller-identity --profile night",
+                "login_session = arn:aws:iam::012345678910:user/me | export-credentials",
+            })
+    void shouldNameTheProfileThatGivesNoCredentials(String line, String words) throws Exception {
+        Path config = Files.writeString(home.resolve("config"), "[profile night]\nregion = eu-west-1\n" + line + "\n");
+
+        CtlRun named = run("s3://backups?profile=night&config_file=" + config, "repo", "init");
+
+        assertTold(named, ExitCode.ACCESS_DENIED, "profile 'night'", words);
+    }
+
+    private S3Storage user() {
+        return user("");
+    }
+
+    private S3Storage user(String settings) {
+        return S3Storage.open(
+                new RepositoryAddress("s3://backups/raftkv" + settings),
+                store.environment(),
+                "here",
+                new LocalArchiveCache(home, S3StorageTest.silence()));
+    }
+
+    private byte[] publish(S3Storage storage) throws Exception {
+        byte[] bytes = new byte[BYTES];
+        new Random(1).nextBytes(bytes);
+        Files.write(storage.stage(ARCHIVE), bytes);
+        storage.deliver(ARCHIVE);
+        storage.publish(ARCHIVE);
+        return bytes;
+    }
+
+    @Test
+    void shouldSendAgainWhatWasCutOff() throws Exception {
+        AtomicInteger parts = new AtomicInteger();
+        store.trouble(request -> request.bringsPart() && parts.incrementAndGet() == 1 ? new Answer(0, "") : null);
+
+        byte[] bytes = publish(user());
+
+        assertThat(store.objects().get("raftkv/" + ARCHIVE)).isEqualTo(bytes);
+        assertThat(parts).hasValue(3);
+    }
+
+    /** S3 begins its answer before it has done the work, so an error can only stand in its body. */
+    @Test
+    void shouldNotBelieveAnAnswerThatHoldsAnError() throws Exception {
+        store.trouble(request ->
+                request.completes() ? Answer.error(200, "InternalError", "We encountered an internal error") : null);
+        S3Storage storage = user();
+
+        assertThatThrownBy(() -> publish(storage)).isInstanceOf(RemoteStorageException.class);
+
+        storage.discard(ARCHIVE);
+        assertThat(store.objects()).isEmpty();
+        assertThat(store.uploads()).isZero();
+    }
+
+    @Test
+    void shouldTakeAnArchiveThatIsThereThoughTheAnswerWasLost() throws Exception {
+        store.trouble(request -> {
+            if (!request.completes()) {
+                return null;
+            }
+            if (store.uploads() > 0) {
+                store.complete(request.key(), request.query().get("uploadId"));
+                return new Answer(0, "");
+            }
+            return Answer.error(404, "NoSuchUpload", "The specified upload does not exist");
+        });
+
+        byte[] bytes = publish(user());
+
+        assertThat(store.objects().get("raftkv/" + ARCHIVE)).isEqualTo(bytes);
+    }
+
+    /** The digest of this store says nothing, so the archive is read back. */
+    @Test
+    void shouldNotKeepAnArchiveWithOtherBytes() throws Exception {
+        S3Storage storage = user();
+        store.trouble(request -> {
+            if (request.method().equals("GET") && request.key().endsWith(ARCHIVE)) {
+                store.objects().get(request.key())[BYTES - 1]++;
+            }
+            return null;
+        });
+
+        assertThatThrownBy(() -> publish(storage)).hasMessageContaining("does not match the uploaded data");
+
+        assertThat(store.objects()).isEmpty();
+    }
+
+    /** Somebody with the credentials of the backups deleted or overwrote everything. */
+    @Test
+    void shouldReadABucketAsItWas() throws Exception {
+        S3Storage present = user();
+        present.put("catalogue/a.json", "first".getBytes(US_ASCII));
+        byte[] bytes = publish(present);
+        String then = Instant.now().toString();
+        Await.that(
+                "the clock goes on", Duration.ofSeconds(5), () -> Instant.now().isAfter(Instant.parse(then)));
+        present.put("catalogue/a.json", "second".getBytes(US_ASCII));
+        present.put("catalogue/b.json", "second".getBytes(US_ASCII));
+        present.delete(ARCHIVE);
+        assertThat(present.list("")).noneMatch(item -> item.name().equals(ARCHIVE));
+
+        S3Storage past = user("?as_of=" + then);
+
+        assertThat(past.readAll("catalogue", name -> true)).containsOnlyKeys("a.json");
+        assertThat(past.read("catalogue/a.json")).contains("first".getBytes(US_ASCII));
+        assertThat(past.read("catalogue/b.json")).isEmpty();
+        assertThat(past.file(ARCHIVE)).hasBinaryContent(bytes);
+        assertThatThrownBy(() -> past.put("catalogue/a.json", bytes))
+                .isInstanceOfSatisfying(
+                        RemoteStorageException.class,
+                        e -> assertThat(e.exitCode()).isEqualTo(ExitCode.NOT_WRITABLE));
+    }
+
+    /** Otherwise a missing permission would end all backups once one was killed. */
+    @Test
+    void shouldGoOnWhereItMayNotEndUploads() throws Exception {
+        store.trouble(request ->
+                request.query().containsKey("uploads") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
+
+        user().discard(ARCHIVE);
+    }
+}

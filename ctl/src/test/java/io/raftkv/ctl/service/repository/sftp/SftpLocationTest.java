@@ -1,0 +1,67 @@
+package io.raftkv.ctl.service.repository.sftp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkv.api.ExitCode;
+import io.raftkv.ctl.base.context.RepositoryAddress;
+import io.raftkv.ctl.base.host.Hosts;
+import io.raftkv.ctl.base.output.CtlException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SftpLocationTest {
+    @TempDir
+    private Path home;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sftp://store/srv/raftkv                  | store                        | /srv/raftkv
+            SFTP://backup@store/srv/raftkv/          | backup@store                 | /srv/raftkv
+            sftp://backup@store:2222/srv/raftkv      | ssh://backup@store:2222      | /srv/raftkv
+            sftp://backup@store//srv/raftkv          | backup@store                 | /srv/raftkv
+            sftp://store/~/raftkv                    | store                        | raftkv
+            sftp://store/~                           | store                        | .
+            sftp://store                             | store                        | .
+            sftp://[::1]:22/srv                      | ssh://[::1]:22               | /srv
+            sftp://u1%40example.org@store/my%20files | ssh://u1%40example.org@store | /my files
+            sftp://u1@example.org@store/srv          | u1@example.org@store         | /srv
+            sftp://u1@example.org@store:22/srv       | ssh://u1%40example.org@store:22 | /srv
+            sftp://store/a+b                         | store                        | /a+b
+            """)
+    void shouldFindTheDirectory(String address, String login, String directory) {
+        SftpLocation place = SftpLocation.of(new RepositoryAddress(address), Map.of());
+
+        assertThat(place.login().destination()).isEqualTo(login);
+        assertThat(place.directory()).isEqualTo(directory);
+    }
+
+    /** A timer has neither this environment nor this home. */
+    @Test
+    void shouldNameTheFilesThatALaterRunNeeds() throws Exception {
+        Path configuration = Files.createFile(home.resolve("ssh & config"));
+        Path key = Files.createFile(home.resolve("key"));
+        RepositoryAddress given = new RepositoryAddress("sftp://store/srv?identity=" + key);
+
+        RepositoryAddress lasting = SftpLocation.lasting(given, Map.of(Hosts.SSH_CONFIG, configuration.toString()));
+
+        assertThat(lasting.key()).isEqualTo(given.key());
+        assertThat(SftpLocation.of(lasting, Map.of()).login().identity()).contains(key);
+        assertThat(SftpLocation.of(lasting, Map.of()).login().configuration()).contains(configuration);
+        assertThat(SftpLocation.lasting(lasting, Map.of())).isEqualTo(lasting);
+        assertThat(SftpLocation.lasting(new RepositoryAddress("sftp://store/srv"), Map.of()))
+                .hasToString("sftp://store/srv");
+        assertThat(SftpLocation.lasting(
+                        new RepositoryAddress("sftp://store/srv?identity=~/key"), Map.of("HOME", home.toString())))
+                .isEqualTo(given);
+        Files.delete(key);
+        assertThatThrownBy(() -> SftpLocation.lasting(given, Map.of()))
+                .isInstanceOfSatisfying(
+                        CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.NOT_FOUND));
+    }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.ctl.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkv.api.node.HashResponse;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A client that writes without a pause, and knows of many instants what had been written by then. */
+public final class CheckpointingWriter implements AutoCloseable {
+    private static final int KEYS = 40;
+
+    private final AgentClient client;
+    private final Random random;
+    private final List<Write> writes = new ArrayList<>();
+    private final List<Mark> marks = new CopyOnWriteArrayList<>();
+    private final Thread thread;
+    private volatile boolean stopped;
+    private volatile RuntimeException failure;
+
+    private record Write(String key, String value) {}
+
+    /**
+     * An instant at which nothing was under way.
+     *
+     * @param atMillis every write before it was acknowledged, every one after it was sent in a later millisecond
+     * @param writes how many there were by then
+     * @param state what the agent said of it
+     */
+    public record Mark(long atMillis, int writes, HashResponse state) {}
+
+    public CheckpointingWriter(String url, long seed) {
+        this.client = AgentClient.of(Context.of("writer", List.of(url)), Optional.empty(), Duration.ofSeconds(20));
+        this.random = new Random(seed);
+        this.thread = new Thread(this::run, "marked-writer");
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (!stopped) {
+                Write write = new Write("key" + random.nextInt(KEYS), "value " + writes.size());
+                client.put(write.key().getBytes(UTF_8), write.value().getBytes(UTF_8), WriteCondition.ALWAYS);
+                writes.add(write);
+                if (random.nextInt(4) == 0) {
+                    mark();
+                }
+            }
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+    }
+
+    private void mark() {
+        HashResponse state = client.hash();
+        long at = System.currentTimeMillis();
+        while (System.currentTimeMillis() <= at) {
+            Thread.onSpinWait();
+        }
+        marks.add(new Mark(at, writes.size(), state));
+    }
+
+    public List<Mark> marks() {
+        return List.copyOf(marks);
+    }
+
+    /** Returns when so many more instants are known. */
+    public void await(int more) throws InterruptedException {
+        int wanted = marks.size() + more;
+        Await.that(wanted + " marks", Duration.ofMinutes(2), () -> {
+            if (failure != null) {
+                throw new AssertionError("the writer stands at " + marks.size() + " marks", failure);
+            }
+            return marks.size() >= wanted;
+        });
+    }
+
+    /** Everything that had been written by then. Only after {@link #close}. */
+    public Map<String, String> contents(Mark mark) {
+        Map<String, String> contents = new TreeMap<>();
+        writes.subList(0, mark.writes()).forEach(write -> contents.put(write.key(), write.value()));
+        return contents;
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        stopped = true;
+        thread.join();
+        client.close();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}

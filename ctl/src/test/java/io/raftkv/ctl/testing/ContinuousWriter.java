@@ -1,0 +1,88 @@
+package io.raftkv.ctl.testing;
+
+import io.raftkv.campaign.Campaign;
+import io.raftkv.ctl.base.client.AgentClient;
+import io.raftkv.ctl.base.client.WriteCondition;
+import io.raftkv.ctl.base.context.Context;
+import io.raftkv.ctl.base.output.CtlException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A client that writes one key after another, remembers what was acknowledged, and how long it ever had to wait. It
+ * pauses between two writes, but for torture: what it looks for are gaps and losses, and the nodes that start meanwhile
+ * need the processor more.
+ */
+public final class ContinuousWriter implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int PAUSE_MILLIS = 150;
+
+    private final AgentClient client;
+    private final String prefix;
+    private final TreeSet<String> acknowledged = new TreeSet<>();
+    private final Thread thread = new Thread(this::write, "steady-writer");
+    private volatile boolean stopped;
+    private volatile long longestGapNanos;
+    private volatile int failures;
+
+    private ContinuousWriter(Context cluster, Optional<String> token, String prefix) {
+        this.client = AgentClient.of(cluster, token, PATIENCE);
+        this.prefix = prefix;
+        thread.start();
+    }
+
+    public static ContinuousWriter start(List<String> urls) {
+        return start(Context.of("writer", urls), Optional.empty(), "written/");
+    }
+
+    public static ContinuousWriter start(Context cluster, Optional<String> token, String prefix) {
+        return new ContinuousWriter(cluster, token, prefix);
+    }
+
+    private void write() {
+        long last = System.nanoTime();
+        for (int number = 1; !stopped; number++) {
+            String key = String.format("%s%06d", prefix, number);
+            try {
+                client.put(key.getBytes(StandardCharsets.UTF_8), new byte[] {1}, WriteCondition.ALWAYS);
+                synchronized (acknowledged) {
+                    acknowledged.add(key);
+                }
+                long now = System.nanoTime();
+                longestGapNanos = Math.max(longestGapNanos, now - last);
+                last = now;
+            } catch (CtlException unknown) {
+                failures++; // neither promised nor denied: it may be there or not
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Campaign.scaled(PAUSE_MILLIS, 0)));
+        }
+    }
+
+    public TreeSet<String> acknowledged() {
+        synchronized (acknowledged) {
+            return new TreeSet<>(acknowledged);
+        }
+    }
+
+    /** Writes that ended with an error, although the client repeats what certainly had no effect. */
+    public int failures() {
+        return failures;
+    }
+
+    /** The longest time between two acknowledgements. */
+    public long longestGapMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(longestGapNanos);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        stopped = true;
+        thread.join();
+        client.close();
+    }
+}

@@ -1,0 +1,21 @@
+package io.raftkv.ctl.testing;
+
+import io.raftkv.ctl.base.journal.ProgressListener;
+import io.raftkv.ctl.base.journal.Step;
+import io.raftkv.ctl.base.journal.UndoResult;
+
+/** A step for journals that are only read: it does nothing. */
+public record NoOpStep(String name) implements Step {
+    @Override
+    public boolean isProven() {
+        return false;
+    }
+
+    @Override
+    public void act(ProgressListener listener) {}
+
+    @Override
+    public UndoResult undo(ProgressListener listener) {
+        return UndoResult.UNDONE;
+    }
+}
