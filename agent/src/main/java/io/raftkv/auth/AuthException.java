@@ -3,7 +3,7 @@ package io.raftkv.auth;
 /** A request was refused. The message is for its sender, and never repeats the credentials. */
 public final class AuthException extends Exception {
     /** The same for what is unknown, wrong or revoked: nobody learns which. */
-    public static final String NOT_VALID = "the token is not valid";
+    public static final String INVALID_TOKEN = "the token is not valid";
 
     private static final long serialVersionUID = 1L;
 
@@ -14,8 +14,8 @@ public final class AuthException extends Exception {
         this.failure = failure;
     }
 
-    static AuthException notValid() {
-        return new AuthException(AuthFailure.BAD_TOKEN, NOT_VALID);
+    static AuthException invalidToken() {
+        return new AuthException(AuthFailure.BAD_TOKEN, INVALID_TOKEN);
     }
 
     static AuthException expired() {

@@ -23,26 +23,26 @@ public final class Authenticator {
 
     private final Optional<Jwts> jwts;
     private final List<byte[]> clusterTokens;
-    private final TokenStore stored;
+    private final TokenStore tokenStore;
     private final Clock clock;
 
-    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, TokenStore stored, Clock clock) {
+    private Authenticator(Optional<Jwts> jwts, List<String> clusterTokens, TokenStore tokenStore, Clock clock) {
         this.jwts = jwts;
         this.clusterTokens = clusterTokens.stream()
                 .map(token -> token.getBytes(StandardCharsets.UTF_8))
                 .toList();
-        this.stored = stored;
+        this.tokenStore = tokenStore;
         this.clock = clock;
     }
 
     /** Access control is off: everybody may do everything. @param clusterTokens see {@link #isMember} */
-    public static Authenticator off(List<String> clusterTokens) {
+    public static Authenticator disabled(List<String> clusterTokens) {
         return new Authenticator(Optional.empty(), clusterTokens, TokenStore.NONE, Clock.systemUTC());
     }
 
     /** @param clusterTokens shared by the members of a cluster: two while they change over to a new one */
-    public static Authenticator on(Jwts jwts, List<String> clusterTokens, TokenStore stored, Clock clock) {
-        return new Authenticator(Optional.of(jwts), clusterTokens, stored, clock);
+    public static Authenticator create(Jwts jwts, List<String> clusterTokens, TokenStore tokenStore, Clock clock) {
+        return new Authenticator(Optional.of(jwts), clusterTokens, tokenStore, clock);
     }
 
     public boolean enabled() {
@@ -69,55 +69,55 @@ public final class Authenticator {
         if (isClusterToken(credential)) {
             return Caller.MEMBER;
         }
-        if (TokenSecret.looksLikeOne(credential)) {
-            return owner(TokenSecret.hash(credential));
+        if (TokenSecret.hasTokenPrefix(credential)) {
+            return authenticateToken(TokenSecret.hash(credential));
         }
         VerifiedJwt jwt = jwts.get().verify(credential);
-        if (jwt.issuedMillis() <= stored.deniedBefore(jwt.caller().name())) {
-            throw AuthException.notValid();
+        if (jwt.issuedMillis() <= tokenStore.revokedBefore(jwt.caller().name())) {
+            throw AuthException.invalidToken();
         }
         return jwt.caller();
     }
 
-    private Caller owner(String sha256) throws AuthException {
-        Optional<StoredToken> found = stored.find(sha256);
+    private Caller authenticateToken(String sha256) throws AuthException {
+        Optional<StoredToken> found = tokenStore.find(sha256);
         if (found.isEmpty()) {
-            if (!stored.isCurrent()) {
+            if (!tokenStore.isCaughtUp()) {
                 throw new ApiException(
                         ErrorCode.NOT_READY,
                         "this node has not caught up since it started and may not have this token yet."
                                 + " If there is no leader, use: raftkvctl login --host");
             }
-            throw AuthException.notValid();
+            throw AuthException.invalidToken();
         }
         StoredToken token = found.get();
         long now = clock.millis();
         SecretHash secret = token.secrets().get(token.secrets().get(0).sha256().equals(sha256) ? 0 : 1);
         boolean superseded = secret.untilMs() != null;
         if (superseded && now >= secret.untilMs()) {
-            throw AuthException.notValid();
+            throw AuthException.invalidToken();
         }
         if (token.expiresMs() != null && now >= token.expiresMs()) {
             throw AuthException.expired();
         }
-        stored.used(token.name(), now);
-        boolean endsFirst = superseded && (token.expiresMs() == null || secret.untilMs() < token.expiresMs());
+        tokenStore.recordUse(token.name(), now);
+        boolean secretExpiresFirst = superseded && (token.expiresMs() == null || secret.untilMs() < token.expiresMs());
         return new Caller(
                 token.name(),
                 CallerKind.TOKEN,
                 token.grants(),
-                endsFirst ? secret.untilMs() : token.expiresMs(),
+                secretExpiresFirst ? secret.untilMs() : token.expiresMs(),
                 superseded);
     }
 
     /** Whether this node has caught up since its start. */
-    public boolean isCurrent() {
-        return stored.isCurrent();
+    public boolean isCaughtUp() {
+        return tokenStore.isCaughtUp();
     }
 
     /** While this stays the same, no credentials were revoked here. */
-    public long changes() {
-        return stored.changes();
+    public long changeCount() {
+        return tokenStore.changeCount();
     }
 
     /** Whether the time is over for which this caller was authenticated. */
@@ -126,9 +126,9 @@ public final class Authenticator {
     }
 
     /** Whether checking this would take twenty times as long as usual: only a JWT that was never seen does. */
-    public boolean isCostly(String authorization) {
+    public boolean isExpensiveToVerify(String authorization) {
         return jwts.isPresent()
-                && credential(authorization).filter(jwts.get()::isNew).isPresent();
+                && credential(authorization).filter(jwts.get()::isUncached).isPresent();
     }
 
     /**
@@ -141,16 +141,16 @@ public final class Authenticator {
     }
 
     /** The refusal of a caller who lacks this role. */
-    public static AuthException lacking(Caller caller, Role required) {
+    public static AuthException missingRole(Caller caller, Role required) {
         if (caller.kind() == CallerKind.NONE) {
             return new AuthException(AuthFailure.MISSING, "this request needs a token: Authorization: Bearer TOKEN");
         }
-        String has = caller.kind() == CallerKind.CLUSTER_TOKEN
+        String grantedRoles = caller.kind() == CallerKind.CLUSTER_TOKEN
                 ? "cluster member"
-                : caller.grants().stream().map(Grant::words).collect(Collectors.joining(", "));
+                : caller.grants().stream().map(Grant::describe).collect(Collectors.joining(", "));
         return new AuthException(
                 AuthFailure.FORBIDDEN,
-                "this request needs the role " + required.label() + ", but the token's role is " + has);
+                "this request needs the role " + required.label() + ", but the token's role is " + grantedRoles);
     }
 
     private static Optional<String> credential(String authorization) {

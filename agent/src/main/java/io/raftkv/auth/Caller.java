@@ -30,7 +30,7 @@ public record Caller(String name, CallerKind kind, List<Grant> grants, Long expi
     }
 
     /** Whether it has this role for all keys. */
-    public boolean has(Role role) {
+    public boolean hasRole(Role role) {
         for (Grant grant : grants) {
             if (grant.prefix().isEmpty() && grant.role().includes(role)) {
                 return true;

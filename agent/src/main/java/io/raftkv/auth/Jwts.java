@@ -38,9 +38,9 @@ public final class Jwts {
      * How far the clock of the token's issuer may be ahead of this node's (RFC 7519, section 4.1.5). It does not prolong a
      * token: who renews it in time never meets its end.
      */
-    private static final long CLOCKS_APART_SECONDS_MAX = 60;
+    private static final long CLOCK_SKEW_SECONDS_MAX = 60;
 
-    private static final int REMEMBERED_MAX = 10_000;
+    private static final int CACHE_ENTRIES_MAX = 10_000;
     private static final String ROLE = "role";
 
     private final List<Algorithm> algorithms;
@@ -49,7 +49,7 @@ public final class Jwts {
     private final Clock clock;
     /** By the hash of the token. To verify one takes longer than to serve a read, and clients send the same for months. */
     private final Cache<String, VerifiedJwt> verified = Caffeine.newBuilder()
-            .maximumSize(REMEMBERED_MAX)
+            .maximumSize(CACHE_ENTRIES_MAX)
             .executor(Runnable::run)
             .build();
 
@@ -78,24 +78,24 @@ public final class Jwts {
         JWTVerifier.BaseVerification verification = (JWTVerifier.BaseVerification) JWT.require(algorithm)
                 .withClaimPresence(RegisteredClaims.EXPIRES_AT)
                 .withClaimPresence(RegisteredClaims.SUBJECT)
-                .acceptIssuedAt(CLOCKS_APART_SECONDS_MAX)
-                .acceptNotBefore(CLOCKS_APART_SECONDS_MAX);
+                .acceptIssuedAt(CLOCK_SKEW_SECONDS_MAX)
+                .acceptNotBefore(CLOCK_SKEW_SECONDS_MAX);
         return verification.build(clock);
     }
 
     /** A token that every node with the first secret takes, from now on for this long. */
-    public String sign(String subject, Role role, Duration life) {
+    public String sign(String subject, Role role, Duration ttl) {
         JWTCreator.Builder token = JWT.create()
                 .withSubject(subject)
                 .withClaim(ROLE, role.label())
                 .withIssuedAt(clock.instant())
-                .withExpiresAt(clock.instant().plus(life));
+                .withExpiresAt(clock.instant().plus(ttl));
         audience.ifPresent(token::withAudience);
         return token.sign(algorithms.get(0));
     }
 
     /** Whether it has the shape of a token, three parts, and is not among those that were verified. */
-    boolean isNew(String credential) {
+    boolean isUncached(String credential) {
         return hasThreeParts(credential) && verified.getIfPresent(hash(credential)) == null;
     }
 
@@ -110,24 +110,24 @@ public final class Jwts {
 
     VerifiedJwt verify(String token) throws AuthException {
         if (token.length() > TOKEN_CHARS_MAX || !hasThreeParts(token)) {
-            throw AuthException.notValid();
+            throw AuthException.invalidToken();
         }
         String hash = hash(token);
-        VerifiedJwt known = verified.getIfPresent(hash);
-        if (known == null || clock.millis() >= known.caller().expiresMillis()) {
-            known = verifyAnew(token);
-            verified.put(hash, known);
+        VerifiedJwt cached = verified.getIfPresent(hash);
+        if (cached == null || clock.millis() >= cached.caller().expiresMillis()) {
+            cached = verifyUncached(token);
+            verified.put(hash, cached);
         }
-        return known;
+        return cached;
     }
 
-    private VerifiedJwt verifyAnew(String token) throws AuthException {
+    private VerifiedJwt verifyUncached(String token) throws AuthException {
         for (int secret = 0; secret < verifiers.size(); secret++) {
             try {
                 DecodedJWT decoded = verifiers.get(secret).verify(token);
                 Instant issued = decoded.getIssuedAtAsInstant();
-                return new VerifiedJwt(owner(decoded, secret > 0), issued == null ? 0 : millis(issued));
-            } catch (SignatureVerificationException ofAnotherSecret) {
+                return new VerifiedJwt(toCaller(decoded, secret > 0), issued == null ? 0 : millis(issued));
+            } catch (SignatureVerificationException wrongSecret) {
                 continue;
             } catch (TokenExpiredException e) {
                 throw AuthException.expired();
@@ -135,13 +135,13 @@ public final class Jwts {
                 // Only these two are compared with anything but the end.
                 throw new AuthException(
                         AuthFailure.BAD_TOKEN,
-                        "the token is not valid yet: its iat or nbf is more than " + CLOCKS_APART_SECONDS_MAX
+                        "the token is not valid yet: its iat or nbf is more than " + CLOCK_SKEW_SECONDS_MAX
                                 + " s ahead of this node's clock; check both clocks");
             } catch (JWTVerificationException | IllegalArgumentException | DateTimeException malformed) {
                 break;
             }
         }
-        throw AuthException.notValid();
+        throw AuthException.invalidToken();
     }
 
     /** Some tokens end in a year that milliseconds cannot count to. */
@@ -149,12 +149,12 @@ public final class Jwts {
         return Math.min(Math.max(0, time.getEpochSecond()), Long.MAX_VALUE / 1000) * 1000;
     }
 
-    private Caller owner(DecodedJWT decoded, boolean superseded) throws AuthException {
+    private Caller toCaller(DecodedJWT decoded, boolean superseded) throws AuthException {
         if (decoded.getExpiresAtAsInstant() == null) {
-            throw AuthException.notValid();
+            throw AuthException.invalidToken();
         }
-        List<String> meantFor = Optional.ofNullable(decoded.getAudience()).orElse(List.of());
-        if (audience.isPresent() && !meantFor.contains(audience.get())) {
+        List<String> audiences = Optional.ofNullable(decoded.getAudience()).orElse(List.of());
+        if (audience.isPresent() && !audiences.contains(audience.get())) {
             throw new AuthException(
                     AuthFailure.BAD_TOKEN,
                     "the token is not for this cluster: its aud claim must be " + audience.get());

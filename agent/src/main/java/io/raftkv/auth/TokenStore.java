@@ -12,19 +12,19 @@ public interface TokenStore {
     Optional<StoredToken> find(String sha256);
 
     /** JWTs of this {@code sub} that were issued up to then are revoked; {@link Long#MIN_VALUE} if none is. */
-    default long deniedBefore(String subject) {
+    default long revokedBefore(String subject) {
         return Long.MIN_VALUE;
     }
 
     /** False while the node starts: a token that it does not know may be in the log that it has yet to apply. */
-    default boolean isCurrent() {
+    default boolean isCaughtUp() {
         return true;
     }
 
     /** Grows with every change that this node applies. */
-    default long changes() {
+    default long changeCount() {
         return 0;
     }
 
-    default void used(String name, long nowMillis) {}
+    default void recordUse(String name, long nowMillis) {}
 }

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 /** Finds events by looking at a node about once a second: what has begun or ended since the last look. One thread. */
 final class EventDetector {
     /** How long a member must be silent, or a disk have room again, before that is worth an event. */
-    static final Duration LASTING = Duration.ofSeconds(5);
+    static final Duration DEBOUNCE_PERIOD = Duration.ofSeconds(5);
 
-    private static final Map<String, String> EVENT_OF_PROBLEM = Map.of(
+    private static final Map<String, String> EVENT_BY_PROBLEM = Map.of(
             HealthProblem.FILES_DELETED, HistoryEvent.FILES_GONE,
             HealthProblem.FILES_MISSING, HistoryEvent.FILES_GONE,
             HealthProblem.REPLICAS_DIFFER, HistoryEvent.DATA_DIFFERS,
@@ -30,51 +30,52 @@ final class EventDetector {
             HealthProblem.REMOVED, HistoryEvent.FENCED);
 
     /** Events of problems that the node still has. */
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> reported = new HashSet<>();
     /** While this node leads: when each member last answered, or else when it was first missed. */
-    private final Map<String, Instant> heard = new HashMap<>();
+    private final Map<String, Instant> lastContact = new HashMap<>();
 
-    private final Set<String> silent = new HashSet<>();
-    private boolean roomLow;
+    private final Set<String> unreachable = new HashSet<>();
+    private boolean diskLow;
     /** {@code null} unless there is room again, and that is not told yet. */
-    private HistoryEvent roomBack;
+    private HistoryEvent pendingDiskRecovery;
 
     /** @param earlier events of earlier processes, which may have left a shortage open */
     EventDetector(List<HistoryEvent> earlier) {
         for (HistoryEvent event : earlier) {
-            roomLow = event.code().equals(HistoryEvent.ROOM_LOW)
-                    || (roomLow && !event.code().equals(HistoryEvent.ROOM_BACK));
+            diskLow = event.code().equals(HistoryEvent.ROOM_LOW)
+                    || (diskLow && !event.code().equals(HistoryEvent.ROOM_BACK));
         }
     }
 
     /**
      * @param disk asked only when it matters, because that looks at files
-     * @param led the other members if this node leads, else none
+     * @param followers the other members if this node leads, else none
      */
-    List<HistoryEvent> look(Instant now, List<HealthProblem> problems, Supplier<DiskStats> disk, List<PeerStats> led) {
+    List<HistoryEvent> detect(
+            Instant now, List<HealthProblem> problems, Supplier<DiskStats> disk, List<PeerStats> followers) {
         List<HistoryEvent> events = new ArrayList<>();
-        lookAtProblems(problems, now, events);
-        if (roomLow || problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_SPACE))) {
-            lookAtRoom(disk.get(), now, events);
+        checkProblems(problems, now, events);
+        if (diskLow || problems.stream().anyMatch(problem -> problem.code().equals(HealthProblem.NO_SPACE))) {
+            checkDiskSpace(disk.get(), now, events);
         }
-        lookAtMembers(led, now, events);
+        checkMembers(followers, now, events);
         return events;
     }
 
-    private void lookAtProblems(List<HealthProblem> problems, Instant now, List<HistoryEvent> events) {
+    private void checkProblems(List<HealthProblem> problems, Instant now, List<HistoryEvent> events) {
         Set<String> present = new HashSet<>();
         for (HealthProblem problem : problems) {
-            String code = EVENT_OF_PROBLEM.get(problem.code());
-            if (code != null && present.add(code) && told.add(code)) {
+            String code = EVENT_BY_PROBLEM.get(problem.code());
+            if (code != null && present.add(code) && reported.add(code)) {
                 events.add(HistoryEvent.of(now, code, "problem", problem.code()));
             }
         }
-        told.retainAll(present);
+        reported.retainAll(present);
     }
 
-    private void lookAtRoom(DiskStats disk, Instant now, List<HistoryEvent> events) {
+    private void checkDiskSpace(DiskStats disk, Instant now, List<HistoryEvent> events) {
         if (disk.freeBytes() < disk.reserveBytes()) {
-            if (!roomLow) {
+            if (!diskLow) {
                 events.add(HistoryEvent.of(
                         now,
                         HistoryEvent.ROOM_LOW,
@@ -83,33 +84,33 @@ final class EventDetector {
                         "reserve_bytes",
                         disk.reserveBytes()));
             }
-            roomLow = true;
-            roomBack = null;
-        } else if (roomLow && roomBack == null) {
-            roomBack = HistoryEvent.of(now, HistoryEvent.ROOM_BACK, "free_bytes", disk.freeBytes());
-        } else if (roomLow && hasLasted(roomBack.time(), now)) {
-            events.add(roomBack);
-            roomLow = false;
+            diskLow = true;
+            pendingDiskRecovery = null;
+        } else if (diskLow && pendingDiskRecovery == null) {
+            pendingDiskRecovery = HistoryEvent.of(now, HistoryEvent.ROOM_BACK, "free_bytes", disk.freeBytes());
+        } else if (diskLow && hasLasted(pendingDiskRecovery.time(), now)) {
+            events.add(pendingDiskRecovery);
+            diskLow = false;
         }
     }
 
-    private void lookAtMembers(List<PeerStats> peers, Instant now, List<HistoryEvent> events) {
+    private void checkMembers(List<PeerStats> peers, Instant now, List<HistoryEvent> events) {
         List<String> ids = peers.stream().map(PeerStats::id).toList();
-        heard.keySet().retainAll(ids);
-        silent.retainAll(ids);
+        lastContact.keySet().retainAll(ids);
+        unreachable.retainAll(ids);
         for (PeerStats peer : peers) {
             Instant last = peer.lastContactMillis() == null
-                    ? heard.getOrDefault(peer.id(), now)
+                    ? lastContact.getOrDefault(peer.id(), now)
                     : now.minusMillis(peer.lastContactMillis());
-            heard.put(peer.id(), last);
-            if (hasLasted(last, now) ? silent.add(peer.id()) : silent.remove(peer.id())) {
-                String code = silent.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;
+            lastContact.put(peer.id(), last);
+            if (hasLasted(last, now) ? unreachable.add(peer.id()) : unreachable.remove(peer.id())) {
+                String code = unreachable.contains(peer.id()) ? HistoryEvent.MEMBER_SILENT : HistoryEvent.MEMBER_BACK;
                 events.add(HistoryEvent.of(last, code, "member", peer.id()));
             }
         }
     }
 
     private static boolean hasLasted(Instant since, Instant now) {
-        return !since.plus(LASTING).isAfter(now);
+        return !since.plus(DEBOUNCE_PERIOD).isAfter(now);
     }
 }

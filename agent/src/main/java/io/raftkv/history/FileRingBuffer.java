@@ -17,9 +17,9 @@ import java.util.zip.CRC32C;
 record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBytes) {
     private static final byte VERSION = 1;
     /** Checksum, version and number. */
-    private static final int HEAD_BYTES = 9;
+    private static final int HEADER_BYTES = 9;
 
-    private static final int SLOTS_READ_AT_ONCE = 512;
+    private static final int SLOTS_PER_READ = 512;
 
     long end() {
         return start + (long) slots * recordBytes;
@@ -27,7 +27,7 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
 
     /** For {@link #put}. */
     ByteBuffer emptyContent() {
-        return ByteBuffer.allocate(recordBytes - HEAD_BYTES);
+        return ByteBuffer.allocate(recordBytes - HEADER_BYTES);
     }
 
     void put(long number, ByteBuffer content) throws IOException {
@@ -46,11 +46,11 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
     int forEach(Consumer<RingBufferEntry> reader) throws IOException {
         byte[] unused = new byte[recordBytes];
         int damaged = 0;
-        for (int first = 0; first < slots; first += SLOTS_READ_AT_ONCE) {
-            byte[] bytes = read(first, Math.min(SLOTS_READ_AT_ONCE, slots - first));
-            for (int at = 0; at < bytes.length; at += recordBytes) {
-                if (!Arrays.equals(bytes, at, at + recordBytes, unused, 0, recordBytes)) {
-                    Optional<RingBufferEntry> entry = entry(bytes, at);
+        for (int first = 0; first < slots; first += SLOTS_PER_READ) {
+            byte[] bytes = read(first, Math.min(SLOTS_PER_READ, slots - first));
+            for (int offset = 0; offset < bytes.length; offset += recordBytes) {
+                if (!Arrays.equals(bytes, offset, offset + recordBytes, unused, 0, recordBytes)) {
+                    Optional<RingBufferEntry> entry = entry(bytes, offset);
                     entry.ifPresent(reader);
                     damaged += entry.isEmpty() ? 1 : 0;
                 }
@@ -68,16 +68,16 @@ record FileRingBuffer(RandomAccessFile file, long start, int slots, int recordBy
         return bytes;
     }
 
-    private Optional<RingBufferEntry> entry(byte[] bytes, int at) {
-        ByteBuffer record = ByteBuffer.wrap(bytes, at, recordBytes);
-        return record.getInt() == checksum(bytes, at) && record.get() == VERSION
+    private Optional<RingBufferEntry> entry(byte[] bytes, int offset) {
+        ByteBuffer record = ByteBuffer.wrap(bytes, offset, recordBytes);
+        return record.getInt() == checksum(bytes, offset) && record.get() == VERSION
                 ? Optional.of(new RingBufferEntry(Integer.toUnsignedLong(record.getInt()), record.slice()))
                 : Optional.empty();
     }
 
-    private int checksum(byte[] bytes, int at) {
+    private int checksum(byte[] bytes, int offset) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, at + Integer.BYTES, recordBytes - Integer.BYTES);
+        crc.update(bytes, offset + Integer.BYTES, recordBytes - Integer.BYTES);
         return (int) crc.getValue();
     }
 }

@@ -35,7 +35,7 @@ public final class HistoryFile implements Closeable {
     private static final int EVENT_BYTES = 256;
     private static final int EVENTS_MAX = 4096;
     /** With less free space, the file grows only as it is written: the log needs the space more. */
-    private static final long PLENTY_BYTES = 64L << 20;
+    private static final long PREALLOCATION_MIN_FREE_BYTES = 64L << 20;
 
     private static final char SEPARATOR = '\n';
 
@@ -54,46 +54,48 @@ public final class HistoryFile implements Closeable {
     }
 
     /** Makes the file if there is none, at its full size, so that a disk that fills up later can still be told of. */
-    public static HistoryFile toWrite(Path directory) throws IOException {
-        HistoryFile past = new HistoryFile(
+    public static HistoryFile openForWriting(Path directory) throws IOException {
+        HistoryFile historyFile = new HistoryFile(
                 new RandomAccessFile(directory.resolve(FILE_NAME).toFile(), "rw"));
         try {
-            long missing = past.events.end() - past.file.length();
-            if (missing > 0 && directory.toFile().getUsableSpace() > PLENTY_BYTES) {
-                past.file.seek(past.file.length());
+            long missing = historyFile.events.end() - historyFile.file.length();
+            if (missing > 0 && directory.toFile().getUsableSpace() > PREALLOCATION_MIN_FREE_BYTES) {
+                historyFile.file.seek(historyFile.file.length());
                 byte[] zeros = new byte[64 << 10];
                 for (; missing > 0; missing -= zeros.length) {
-                    past.file.write(zeros, 0, (int) Math.min(missing, zeros.length));
+                    historyFile.file.write(zeros, 0, (int) Math.min(missing, zeros.length));
                 }
             }
-            return past;
+            return historyFile;
         } catch (IOException e) {
-            past.close();
+            historyFile.close();
             throw e;
         }
     }
 
-    public static HistoryFile toRead(Path directory) throws IOException {
+    public static HistoryFile openForReading(Path directory) throws IOException {
         Path path = directory.resolve(FILE_NAME);
         Files.newInputStream(path).close(); // which, unlike the next line, tells a missing file from a forbidden one
         return new HistoryFile(new RandomAccessFile(path.toFile(), "r"));
     }
 
     /** Replaces what was known of that minute or hour. A figure beyond its field is kept as the highest that fits. */
-    public void put(HistoryResolution step, HistorySample sample) throws IOException {
-        ByteBuffer content = ring(step).emptyContent();
-        for (HistoryMetric measure : HistoryMetric.values()) {
-            int bits = Byte.SIZE * bytes(measure);
-            long figure = Math.max(0, Math.min(sample.get(measure), (1L << bits) - 1));
+    public void put(HistoryResolution historyResolution, HistorySample sample) throws IOException {
+        ByteBuffer content = ring(historyResolution).emptyContent();
+        for (HistoryMetric historyMetric : HistoryMetric.values()) {
+            int bits = Byte.SIZE * fieldWidth(historyMetric);
+            long value = Math.max(0, Math.min(sample.get(historyMetric), (1L << bits) - 1));
             for (int shift = bits - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-                content.put((byte) (figure >> shift));
+                content.put((byte) (value >> shift));
             }
         }
-        ring(step).put(number(step, sample.time()), content);
+        ring(historyResolution).put(number(historyResolution, sample.time()), content);
     }
 
-    Optional<HistorySample> get(HistoryResolution step, Instant time) throws IOException {
-        return ring(step).get(number(step, time)).map(entry -> sample(step, entry));
+    Optional<HistorySample> get(HistoryResolution historyResolution, Instant time) throws IOException {
+        return ring(historyResolution)
+                .get(number(historyResolution, time))
+                .map(entry -> sample(historyResolution, entry));
     }
 
     /** The longest detail is cut if the event does not fit its record. */
@@ -139,28 +141,31 @@ public final class HistoryFile implements Closeable {
      *
      * @param until exclusive
      */
-    public HistoryResponse tell(HistoryResolution step, Instant since, Instant until, Instant now) throws IOException {
+    public HistoryResponse query(HistoryResolution historyResolution, Instant since, Instant until, Instant now)
+            throws IOException {
         List<HistorySample> samples = new ArrayList<>();
-        List<HistoryEvent> happened = new ArrayList<>();
+        List<HistoryEvent> matchingEvents = new ArrayList<>();
         if (!since.isBefore(until)) {
-            return HistoryResponse.of(now, null, step, samples, happened, 0);
+            return HistoryResponse.of(now, null, historyResolution, samples, matchingEvents, 0);
         }
-        long first = Math.max(number(step, since), firstKept(step, now));
-        int damaged = ring(step).forEach(entry -> {
-            if (entry.number() >= first && time(step, entry.number()).isBefore(until)) {
-                samples.add(sample(step, entry));
+        long first = Math.max(number(historyResolution, since), firstRetained(historyResolution, now));
+        int damaged = ring(historyResolution).forEach(entry -> {
+            if (entry.number() >= first
+                    && time(historyResolution, entry.number()).isBefore(until)) {
+                samples.add(sample(historyResolution, entry));
             }
         });
-        damaged += events.forEach(entry -> happened.add(event(entry)));
-        happened.removeIf(event -> event.time().isBefore(since) || !event.time().isBefore(until));
+        damaged += events.forEach(entry -> matchingEvents.add(event(entry)));
+        matchingEvents.removeIf(
+                event -> event.time().isBefore(since) || !event.time().isBefore(until));
         samples.sort(Comparator.comparing(HistorySample::time));
-        happened.sort(Comparator.comparing(HistoryEvent::timeMillis));
-        return HistoryResponse.of(now, oldest(now), step, samples, happened, damaged);
+        matchingEvents.sort(Comparator.comparing(HistoryEvent::timeMillis));
+        return HistoryResponse.of(now, oldest(now), historyResolution, samples, matchingEvents, damaged);
     }
 
     private Instant oldest(Instant now) throws IOException {
         LongSummaryStatistics numbers = new LongSummaryStatistics();
-        long first = firstKept(HistoryResolution.HOUR, now);
+        long first = firstRetained(HistoryResolution.HOUR, now);
         hours.forEach(entry -> numbers.accept(entry.number() >= first ? entry.number() : Long.MAX_VALUE));
         return numbers.getMin() == Long.MAX_VALUE ? null : time(HistoryResolution.HOUR, numbers.getMin());
     }
@@ -171,8 +176,8 @@ public final class HistoryFile implements Closeable {
     }
 
     /** Part of the format, like the order of the measures. */
-    private static int bytes(HistoryMetric measure) {
-        return switch (measure) {
+    private static int fieldWidth(HistoryMetric historyMetric) {
+        return switch (historyMetric) {
             case ROLE -> 1;
             case SECONDS, LEADER_CHANGES, STARTS, SNAPSHOTS, CPU_PERCENT, LOAD_PERCENT -> 2;
             case GETS, PUTS, DELETES, LISTS, REFUSALS, ERRORS, DENIALS, CACHE_HITS, LAG, TERM -> 4;
@@ -182,14 +187,13 @@ public final class HistoryFile implements Closeable {
         };
     }
 
-    private static HistorySample sample(HistoryResolution step, RingBufferEntry entry) {
-        return HistorySample.of(time(step, entry.number()), measure -> {
-            long figure = 0;
-            for (int i = 0; i < bytes(measure); i++) {
-                figure = figure << Byte.SIZE
-                        | Byte.toUnsignedLong(entry.content().get());
+    private static HistorySample sample(HistoryResolution historyResolution, RingBufferEntry entry) {
+        return HistorySample.of(time(historyResolution, entry.number()), historyMetric -> {
+            long value = 0;
+            for (int i = 0; i < fieldWidth(historyMetric); i++) {
+                value = value << Byte.SIZE | Byte.toUnsignedLong(entry.content().get());
             }
-            return figure;
+            return value;
         });
     }
 
@@ -209,24 +213,24 @@ public final class HistoryFile implements Closeable {
         return new HistoryEvent(timeMillis, lines.get(0), details);
     }
 
-    private FileRingBuffer ring(HistoryResolution step) {
-        return step == HistoryResolution.MINUTE ? minutes : hours;
+    private FileRingBuffer ring(HistoryResolution historyResolution) {
+        return historyResolution == HistoryResolution.MINUTE ? minutes : hours;
     }
 
-    private static int slots(HistoryResolution step) {
-        return (int) step.kept().dividedBy(step.length());
+    private static int slots(HistoryResolution historyResolution) {
+        return (int) historyResolution.retention().dividedBy(historyResolution.length());
     }
 
     /** A slot keeps an older sample if the agent did not run when its turn came again. */
-    private static long firstKept(HistoryResolution step, Instant now) {
-        return number(step, now) - slots(step) + 1;
+    private static long firstRetained(HistoryResolution historyResolution, Instant now) {
+        return number(historyResolution, now) - slots(historyResolution) + 1;
     }
 
-    private static long number(HistoryResolution step, Instant time) {
-        return Math.floorDiv(time.getEpochSecond(), step.length().toSeconds());
+    private static long number(HistoryResolution historyResolution, Instant time) {
+        return Math.floorDiv(time.getEpochSecond(), historyResolution.length().toSeconds());
     }
 
-    private static Instant time(HistoryResolution step, long number) {
-        return Instant.ofEpochSecond(number * step.length().toSeconds());
+    private static Instant time(HistoryResolution historyResolution, long number) {
+        return Instant.ofEpochSecond(number * historyResolution.length().toSeconds());
     }
 }

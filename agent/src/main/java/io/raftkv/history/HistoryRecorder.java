@@ -31,18 +31,18 @@ public final class HistoryRecorder {
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String BOOT = "boot";
-    private static final Set<String> BEGINS_OR_ENDS = Set.of(
+    private static final Set<String> LIFECYCLE_EVENTS = Set.of(
             HistoryEvent.STARTED,
             HistoryEvent.STOPPED,
             HistoryEvent.FAILED,
             HistoryEvent.VANISHED,
             HistoryEvent.NOT_STARTED);
     private static final int TASKS_MAX = 256;
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long POLL_INTERVAL_MILLIS = 1_000;
     /** How long the end of the process waits for its last record. */
-    private static final Duration LAST_RECORD_MAX = Duration.ofMillis(700);
+    private static final Duration FINAL_RECORD_TIMEOUT = Duration.ofMillis(700);
     /** The same for a process that must not go on. */
-    private static final Duration FAILURE_RECORD_MAX = Duration.ofMillis(200);
+    private static final Duration FAILURE_RECORD_TIMEOUT = Duration.ofMillis(200);
 
     private final Path dataDirectory;
     private final Optional<Path> cacheDirectory;
@@ -50,12 +50,12 @@ public final class HistoryRecorder {
     private volatile Thread thread;
 
     // From here on, only for that thread.
-    private HistoryFile past;
-    private IOException unopened;
-    private MetricsSampler readings;
-    private EventDetector conditions;
-    private SampleRollup minutes;
-    private boolean complained;
+    private HistoryFile historyFile;
+    private IOException openFailure;
+    private MetricsSampler metricsSampler;
+    private EventDetector eventDetector;
+    private SampleRollup sampleRollup;
+    private boolean warned;
     private boolean ended;
 
     @FunctionalInterface
@@ -73,9 +73,9 @@ public final class HistoryRecorder {
     }
 
     /** @param details names and values in turn. It waits in memory until the agent has started */
-    public void happened(String code, Object... details) {
+    public void recordEvent(String code, Object... details) {
         HistoryEvent event = HistoryEvent.of(Instant.now(), code, details);
-        later(() -> past.add(event));
+        later(() -> historyFile.add(event));
     }
 
     /**
@@ -84,12 +84,12 @@ public final class HistoryRecorder {
      *
      * @param since when its node began to take part
      */
-    public void started(Instant since, MetricsSampler source, String version, long epoch) {
+    public void recordStart(Instant since, MetricsSampler source, String version, long epoch) {
         Instant now = Instant.now();
         long nanos = System.nanoTime();
-        begin(() -> {
+        startThread(() -> {
             List<HistoryEvent> earlier = open();
-            past.add(HistoryEvent.of(
+            historyFile.add(HistoryEvent.of(
                     since,
                     HistoryEvent.STARTED,
                     "version",
@@ -100,175 +100,178 @@ public final class HistoryRecorder {
                     bootId(),
                     HistoryFile.DATA_DIRECTORY,
                     dataDirectory.toAbsolutePath().normalize()));
-            minutes = new SampleRollup(past, now, MetricsReading.atStart(nanos));
-            conditions = new EventDetector(earlier);
-            readings = source;
+            sampleRollup = new SampleRollup(historyFile, now, MetricsReading.atStart(nanos));
+            eventDetector = new EventDetector(earlier);
+            metricsSampler = source;
         });
     }
 
     /** The agent cannot start. Its data directory stays as it is, so only a service remembers that. */
-    public void notStarted(AgentExitCode exitCode, String reason) {
+    public void recordStartFailure(AgentExitCode exitCode, String reason) {
         if (cacheDirectory.isPresent()) {
             HistoryEvent event = HistoryEvent.of(
                     Instant.now(), HistoryEvent.NOT_STARTED, "exit_code", exitCode.value(), "reason", reason);
-            begin(() -> {
+            startThread(() -> {
                 tasks.clear();
                 Optional<HistoryEvent> last =
-                        lastOfLife(open()).filter(other -> other.code().equals(event.code()));
+                        lastLifecycleEvent(open()).filter(other -> other.code().equals(event.code()));
                 if (last.filter(other -> reason.startsWith(other.details().getOrDefault("reason", "")))
                         .isEmpty()) {
-                    past.add(event);
+                    historyFile.add(event);
                 }
                 ended = true;
             });
-            awaitEnd(LAST_RECORD_MAX);
+            awaitEnd(FINAL_RECORD_TIMEOUT);
         }
     }
 
     /** The agent was told to stop, and has answered its last request. */
-    public void stopped(String reason) {
-        end(HistoryEvent.of(Instant.now(), HistoryEvent.STOPPED, "reason", reason), LAST_RECORD_MAX);
+    public void recordStop(String reason) {
+        end(HistoryEvent.of(Instant.now(), HistoryEvent.STOPPED, "reason", reason), FINAL_RECORD_TIMEOUT);
     }
 
     /** The agent ends by itself, now. */
-    public void failed(AgentExitCode exitCode, String reason) {
+    public void recordFailure(AgentExitCode exitCode, String reason) {
         if (thread == null) {
-            notStarted(exitCode, reason);
+            recordStartFailure(exitCode, reason);
         } else {
             end(
                     HistoryEvent.of(
                             Instant.now(), HistoryEvent.FAILED, "exit_code", exitCode.value(), "reason", reason),
-                    FAILURE_RECORD_MAX);
+                    FAILURE_RECORD_TIMEOUT);
         }
     }
 
     /**
-     * As {@link HistoryFile#tell}, up to this moment.
+     * As {@link HistoryFile#query}, up to this moment.
      *
      * @return fails with an {@link IOException} if there is no history; empty if too much is waiting
      */
-    public Optional<CompletableFuture<HistoryResponse>> tell(HistoryResolution step, Instant since, Instant until) {
-        CompletableFuture<HistoryResponse> answer = new CompletableFuture<>();
+    public Optional<CompletableFuture<HistoryResponse>> query(
+            HistoryResolution historyResolution, Instant since, Instant until) {
+        CompletableFuture<HistoryResponse> response = new CompletableFuture<>();
         // Half of the queue stays free for events.
-        boolean taken = tasks.size() < TASKS_MAX / 2
+        boolean accepted = tasks.size() < TASKS_MAX / 2
                 && tasks.offer(() -> {
                     try {
-                        if (past == null) {
-                            throw unopened;
+                        if (historyFile == null) {
+                            throw openFailure;
                         }
                         if (since.isBefore(until)) {
-                            attempt(this::look);
+                            attempt(this::poll);
                             attempt(this::writeMinute);
                         }
-                        answer.complete(past.tell(step, since, until, Instant.now()));
+                        response.complete(historyFile.query(historyResolution, since, until, Instant.now()));
                     } catch (IOException | RuntimeException e) {
-                        answer.completeExceptionally(e);
+                        response.completeExceptionally(e);
                     }
                 });
-        return taken ? Optional.of(answer) : Optional.empty();
+        return accepted ? Optional.of(response) : Optional.empty();
     }
 
-    private void end(HistoryEvent last, Duration patience) {
+    private void end(HistoryEvent last, Duration timeout) {
         later(() -> {
             ended = true;
-            past.add(last);
+            historyFile.add(last);
             writeMinute();
         });
-        awaitEnd(patience);
+        awaitEnd(timeout);
     }
 
-    private void awaitEnd(Duration patience) {
+    private void awaitEnd(Duration timeout) {
         try {
             if (thread != null) {
-                thread.join(patience.toMillis());
+                thread.join(timeout.toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized void begin(Task first) {
+    private synchronized void startThread(Task first) {
         if (thread == null) {
-            thread = DaemonThreads.start("raftkv-history", () -> work(first));
+            thread = DaemonThreads.start("raftkv-history", () -> runLoop(first));
         }
     }
 
     private void later(Task task) {
         tasks.offer(() -> {
-            if (past != null) {
+            if (historyFile != null) {
                 attempt(task);
             }
         });
     }
 
-    private void work(Task first) {
+    private void runLoop(Task first) {
         attempt(first);
         try {
             while (!ended) {
                 // To the turn of the second, which is also that of the minute.
-                Runnable task =
-                        tasks.poll(LOOK_MILLIS - System.currentTimeMillis() % LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                Runnable task = tasks.poll(
+                        POLL_INTERVAL_MILLIS - System.currentTimeMillis() % POLL_INTERVAL_MILLIS,
+                        TimeUnit.MILLISECONDS);
                 if (task != null) {
                     task.run();
                 } else {
-                    attempt(this::look);
+                    attempt(this::poll);
                 }
             }
-            past.close();
+            historyFile.close();
         } catch (InterruptedException | IOException e) {
             log.debug("history recording stopped", e);
         }
     }
 
-    private void look() throws IOException {
-        if (readings != null) {
-            for (HistoryEvent event : readings.show(conditions, Instant.now())) {
-                past.add(event);
+    private void poll() throws IOException {
+        if (metricsSampler != null) {
+            for (HistoryEvent event : metricsSampler.detectEvents(eventDetector, Instant.now())) {
+                historyFile.add(event);
             }
-            if (minutes.isOver(Instant.now())) {
+            if (sampleRollup.isMinuteOver(Instant.now())) {
                 writeMinute();
             }
         }
     }
 
     private void writeMinute() throws IOException {
-        if (readings != null) {
-            minutes.write(Instant.now(), readings.take(System.nanoTime()));
+        if (metricsSampler != null) {
+            sampleRollup.write(Instant.now(), metricsSampler.sample(System.nanoTime()));
         }
     }
 
     /** @return the events so far. If the last process has left no word of its end, that is added now */
     private List<HistoryEvent> open() throws IOException {
         try {
-            past = HistoryFile.toWrite(directory());
+            historyFile = HistoryFile.openForWriting(directory());
         } catch (IOException e) {
-            unopened = e;
+            openFailure = e;
             throw e;
         }
-        List<HistoryEvent> earlier = past.events();
+        List<HistoryEvent> earlier = historyFile.events();
         Optional<HistoryEvent> start =
-                lastOfLife(earlier).filter(event -> event.code().equals(HistoryEvent.STARTED));
+                lastLifecycleEvent(earlier).filter(event -> event.code().equals(HistoryEvent.STARTED));
         if (start.isPresent()) {
             boolean rebooted = !bootId().equals(start.get().details().get(BOOT));
-            past.add(HistoryEvent.of(lastSignOfLife(start.get().time()), HistoryEvent.VANISHED, "rebooted", rebooted));
+            historyFile.add(
+                    HistoryEvent.of(lastActivityTime(start.get().time()), HistoryEvent.VANISHED, "rebooted", rebooted));
         }
         return earlier;
     }
 
-    private Instant lastSignOfLife(Instant start) throws IOException {
+    private Instant lastActivityTime(Instant start) throws IOException {
         Instant now = Instant.now();
-        HistoryResponse life = past.tell(HistoryResolution.MINUTE, start, now, now);
-        Instant last = life.events().stream().map(HistoryEvent::time).reduce(start, (earlier, later) -> later);
-        for (HistorySample sample : life.samples()) {
+        HistoryResponse history = historyFile.query(HistoryResolution.MINUTE, start, now, now);
+        Instant last = history.events().stream().map(HistoryEvent::time).reduce(start, (earlier, later) -> later);
+        for (HistorySample sample : history.samples()) {
             Instant alive = sample.time().plusSeconds(sample.get(HistoryMetric.SECONDS));
             last = alive.isAfter(last) ? alive : last;
         }
         return last.plusMillis(1);
     }
 
-    private static Optional<HistoryEvent> lastOfLife(List<HistoryEvent> events) {
+    private static Optional<HistoryEvent> lastLifecycleEvent(List<HistoryEvent> events) {
         return events.stream()
-                .filter(event -> BEGINS_OR_ENDS.contains(event.code()))
+                .filter(event -> LIFECYCLE_EVENTS.contains(event.code()))
                 .reduce((earlier, later) -> later);
     }
 
@@ -289,8 +292,8 @@ public final class HistoryRecorder {
         try {
             task.run();
         } catch (IOException | RuntimeException e) {
-            if (!complained) {
-                complained = true;
+            if (!warned) {
+                warned = true;
                 log.warn(
                         "history cannot be written, the node continues without it error=\"{}\" remedy=\"{}\"",
                         e.toString(),

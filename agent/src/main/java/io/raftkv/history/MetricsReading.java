@@ -24,27 +24,27 @@ record MetricsReading(
         List<PeerStats> peers) {
     /** Before the agent has counted anything. */
     static MetricsReading atStart(long nanos) {
-        return new MetricsReading(nanos, MetricsSampler.processorNanos(), Map.of(), Map.of(), List.of());
+        return new MetricsReading(nanos, MetricsSampler.processCpuNanos(), Map.of(), Map.of(), List.of());
     }
 
     /** What happened between an earlier reading and this one. */
     HistorySample since(MetricsReading earlier, Instant time) {
-        long passed = Math.max(1, nanos - earlier.nanos);
-        return HistorySample.of(time, measure -> switch (measure) {
+        long elapsedNanos = Math.max(1, nanos - earlier.nanos);
+        return HistorySample.of(time, historyMetric -> switch (historyMetric) {
             // More than a minute has passed if the process stood still.
             case SECONDS ->
                 Math.min(
-                        Math.round(passed / 1e9),
+                        Math.round(elapsedNanos / 1e9),
                         HistoryResolution.MINUTE.length().toSeconds());
-            case CPU_PERCENT -> Math.round(100.0 * (cpuNanos - earlier.cpuNanos) / passed);
+            case CPU_PERCENT -> Math.round(100.0 * (cpuNanos - earlier.cpuNanos) / elapsedNanos);
             case ROUND_TRIP_MICROS -> TimeUnit.NANOSECONDS.toMicros(slowestRoundTrip(earlier));
             default ->
-                switch (measure.kind()) {
-                    case COUNT -> figures.get(measure) - earlier.figures.getOrDefault(measure, 0L);
-                    case STATE -> figures.get(measure);
+                switch (historyMetric.kind()) {
+                    case COUNT -> figures.get(historyMetric) - earlier.figures.getOrDefault(historyMetric, 0L);
+                    case STATE -> figures.get(historyMetric);
                     case TIME ->
-                        TimeUnit.NANOSECONDS.toMicros(times.get(measure)
-                                .since(earlier.times.getOrDefault(measure, HistogramCounts.NONE))
+                        TimeUnit.NANOSECONDS.toMicros(times.get(historyMetric)
+                                .since(earlier.times.getOrDefault(historyMetric, HistogramCounts.NONE))
                                 .percentile(MetricsSampler.P99));
                 };
         });
@@ -55,14 +55,14 @@ record MetricsReading(
         long slowest = 0;
         for (PeerStats peer : peers) {
             long count = peer.heartbeats();
-            long took = peer.heartbeatNanos();
+            long totalNanos = peer.heartbeatNanos();
             for (PeerStats before : earlier.peers) {
                 if (before.id().equals(peer.id())) {
                     count -= before.heartbeats();
-                    took -= before.heartbeatNanos();
+                    totalNanos -= before.heartbeatNanos();
                 }
             }
-            slowest = Math.max(slowest, count > 0 ? took / count : 0);
+            slowest = Math.max(slowest, count > 0 ? totalNanos / count : 0);
         }
         return slowest;
     }

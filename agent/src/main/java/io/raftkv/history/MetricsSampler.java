@@ -26,45 +26,46 @@ public record MetricsSampler(NodeService node, ClusterService cluster, Metrics m
     static final double P99 = 0.99;
     private static final String LEADER = "Leader";
 
-    List<HistoryEvent> show(EventDetector conditions, Instant now) {
-        List<PeerStats> led = cluster.leader().state().equals(LEADER) ? cluster.peers() : List.of();
-        return conditions.look(now, node.health().problems(), () -> node.stats().disk(), led);
+    List<HistoryEvent> detectEvents(EventDetector eventDetector, Instant now) {
+        List<PeerStats> followers = cluster.leader().state().equals(LEADER) ? cluster.peers() : List.of();
+        return eventDetector.detect(
+                now, node.health().problems(), () -> node.stats().disk(), followers);
     }
 
-    MetricsReading take(long nanos) {
+    MetricsReading sample(long nanos) {
         List<PeerStats> peers = cluster.peers();
         Map<HistoryMetric, HistogramCounts> times = Map.of(
-                HistoryMetric.PUT_P99_MICROS, operations("put").and(operations("cas")),
+                HistoryMetric.PUT_P99_MICROS, operations("put").plus(operations("cas")),
                 HistoryMetric.GET_P99_MICROS, operations("get"),
-                HistoryMetric.FORCE_P99_MICROS, metrics.observed(MetricsCatalog.WAL_FSYNC),
-                HistoryMetric.COMMIT_P99_MICROS, metrics.observed(MetricsCatalog.RAFT_COMMIT_DURATION));
+                HistoryMetric.FORCE_P99_MICROS, metrics.bucketCounts(MetricsCatalog.WAL_FSYNC),
+                HistoryMetric.COMMIT_P99_MICROS, metrics.bucketCounts(MetricsCatalog.RAFT_COMMIT_DURATION));
         Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
         StatsResponse stats = node.stats();
-        addCounts(figures, stats);
-        addStates(figures, stats, peers);
-        return new MetricsReading(nanos, processorNanos(), figures, times, peers);
+        addCounters(figures, stats);
+        addGauges(figures, stats, peers);
+        return new MetricsReading(nanos, processCpuNanos(), figures, times, peers);
     }
 
-    private void addCounts(Map<HistoryMetric, Long> figures, StatsResponse stats) {
-        UsageCounters tally = metrics.tally();
+    private void addCounters(Map<HistoryMetric, Long> figures, StatsResponse stats) {
+        UsageCounters usageCounters = metrics.usage();
         figures.put(HistoryMetric.GETS, operations("get").count());
-        figures.put(HistoryMetric.PUTS, tally.puts().sum());
-        figures.put(HistoryMetric.DELETES, tally.deletes().sum());
+        figures.put(HistoryMetric.PUTS, usageCounters.puts().sum());
+        figures.put(HistoryMetric.DELETES, usageCounters.deletes().sum());
         figures.put(HistoryMetric.LISTS, operations("list").count());
-        figures.put(HistoryMetric.REFUSALS, tally.refusals().sum());
-        figures.put(HistoryMetric.ERRORS, tally.errors().sum());
-        figures.put(HistoryMetric.DENIALS, tally.denials().sum());
+        figures.put(HistoryMetric.REFUSALS, usageCounters.refusals().sum());
+        figures.put(HistoryMetric.ERRORS, usageCounters.errors().sum());
+        figures.put(HistoryMetric.DENIALS, usageCounters.denials().sum());
         figures.put(HistoryMetric.CACHE_HITS, stats.cache().hits());
         figures.put(HistoryMetric.LEADER_CHANGES, metrics.raft().leaderChanges());
         figures.put(HistoryMetric.STARTS, 1L);
         figures.put(
                 HistoryMetric.SNAPSHOTS,
-                metrics.observed(MetricsCatalog.SNAPSHOT_DURATION).count());
+                metrics.bucketCounts(MetricsCatalog.SNAPSHOT_DURATION).count());
     }
 
-    private static void addStates(Map<HistoryMetric, Long> figures, StatsResponse stats, List<PeerStats> peers) {
+    private static void addGauges(Map<HistoryMetric, Long> figures, StatsResponse stats, List<PeerStats> peers) {
         long unapplied = stats.raft().commitIndex() - stats.raft().appliedIndex();
-        boolean leads = stats.raft().state().equals(LEADER);
+        boolean isLeader = stats.raft().state().equals(LEADER);
         figures.put(
                 HistoryMetric.LAG,
                 peers.stream().map(PeerStats::lag).filter(Objects::nonNull).reduce(unapplied, Math::max));
@@ -82,12 +83,14 @@ public record MetricsSampler(NodeService node, ClusterService cluster, Metrics m
                         / Runtime.getRuntime().availableProcessors()));
         figures.put(
                 HistoryMetric.ROLE,
-                leads ? HistoryMetric.LEADS : stats.raft().leader().isEmpty() ? 0 : HistoryMetric.FOLLOWS);
+                isLeader
+                        ? HistoryMetric.ROLE_LEADER
+                        : stats.raft().leader().isEmpty() ? 0 : HistoryMetric.ROLE_FOLLOWER);
         figures.put(HistoryMetric.TERM, stats.raft().term());
     }
 
     private HistogramCounts operations(String operation) {
-        return metrics.observed(MetricsCatalog.STORAGE_DURATION, operation);
+        return metrics.bucketCounts(MetricsCatalog.STORAGE_DURATION, operation);
     }
 
     private static long heapAfterCollection() {
@@ -99,7 +102,7 @@ public record MetricsSampler(NodeService node, ClusterService cluster, Metrics m
                 .sum();
     }
 
-    static long processorNanos() {
+    static long processCpuNanos() {
         return ProcessHandle.current()
                 .info()
                 .totalCpuDuration()

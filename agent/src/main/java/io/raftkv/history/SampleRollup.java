@@ -9,43 +9,47 @@ import java.util.Map;
 
 /** Keeps the samples of the present minute and hour. An agent that starts again within them adds to what they hold. */
 final class SampleRollup {
-    private final HistoryFile past;
-    /** What the minute and the hour held at {@link #begun}. */
-    private final Map<HistoryResolution, HistorySample> before = new EnumMap<>(HistoryResolution.class);
+    private final HistoryFile historyFile;
+    /** What the minute and the hour held at {@link #startReading}. */
+    private final Map<HistoryResolution, HistorySample> baseSamples = new EnumMap<>(HistoryResolution.class);
 
     private Instant minute;
-    private MetricsReading begun;
+    private MetricsReading startReading;
 
-    SampleRollup(HistoryFile past, Instant now, MetricsReading reading) throws IOException {
-        this.past = past;
-        begin(now, reading);
+    SampleRollup(HistoryFile historyFile, Instant now, MetricsReading reading) throws IOException {
+        this.historyFile = historyFile;
+        startMinute(now, reading);
     }
 
     /** Also if the clock was set back. */
-    boolean isOver(Instant now) {
+    boolean isMinuteOver(Instant now) {
         return !HistoryResolution.MINUTE.startOf(now).equals(minute);
     }
 
     /** May be called at any time, and as often as one likes: each call replaces what the last one wrote of its minute. */
     void write(Instant now, MetricsReading reading) throws IOException {
         try {
-            for (HistoryResolution step : HistoryResolution.values()) {
-                HistorySample sample = reading.since(begun, step.startOf(minute));
-                past.put(step, before.containsKey(step) ? before.get(step).and(sample) : sample);
+            for (HistoryResolution historyResolution : HistoryResolution.values()) {
+                HistorySample sample = reading.since(startReading, historyResolution.startOf(minute));
+                historyFile.put(
+                        historyResolution,
+                        baseSamples.containsKey(historyResolution)
+                                ? baseSamples.get(historyResolution).merge(sample)
+                                : sample);
             }
         } finally {
-            if (isOver(now)) {
-                begin(now, reading);
+            if (isMinuteOver(now)) {
+                startMinute(now, reading);
             }
         }
     }
 
-    private void begin(Instant now, MetricsReading reading) throws IOException {
+    private void startMinute(Instant now, MetricsReading reading) throws IOException {
         minute = HistoryResolution.MINUTE.startOf(now);
-        begun = reading;
-        before.clear();
-        for (HistoryResolution step : HistoryResolution.values()) {
-            past.get(step, minute).ifPresent(sample -> before.put(step, sample));
+        startReading = reading;
+        baseSamples.clear();
+        for (HistoryResolution historyResolution : HistoryResolution.values()) {
+            historyFile.get(historyResolution, minute).ifPresent(sample -> baseSamples.put(historyResolution, sample));
         }
     }
 }

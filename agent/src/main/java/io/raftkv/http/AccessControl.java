@@ -20,52 +20,55 @@ public final class AccessControl {
     /** Of one address. Beyond them it may not try further JWTs, which are slow to check; nobody is locked out by that. */
     public static final int FAILURES_PER_SECOND = 100;
 
-    private static final int NETWORK_BYTES_OF_IPV6 = 8;
+    private static final int IPV6_PREFIX_BYTES = 8;
 
     private final Authenticator authenticator;
     private final boolean anonymousAdmin;
-    private final OriginCheck browsers;
-    private final ClientRateLimiter failures;
+    private final OriginCheck originCheck;
+    private final ClientRateLimiter failureLimiter;
 
     public AccessControl(
-            Authenticator authenticator, boolean anonymousAdmin, OriginCheck browsers, ClientRateLimiter failures) {
+            Authenticator authenticator,
+            boolean anonymousAdmin,
+            OriginCheck originCheck,
+            ClientRateLimiter failureLimiter) {
         this.authenticator = authenticator;
         this.anonymousAdmin = anonymousAdmin;
-        this.browsers = browsers;
-        this.failures = failures;
+        this.originCheck = originCheck;
+        this.failureLimiter = failureLimiter;
     }
 
     /** @throws ApiException if a foreign web page sent it, or this is not the time to check its credentials */
     void check(Exchange exchange, Route route) throws AuthException {
         if (route.role() == Role.PUBLIC || !authenticator.enabled()) {
-            browsers.check(exchange.method(), exchange.request().getHeaders());
+            originCheck.check(exchange.method(), exchange.request().getHeaders());
         }
         if (route.role() == Role.PUBLIC) {
             return;
         }
         String authorization = exchange.header(HttpHeader.AUTHORIZATION);
-        long changes = authenticator.changes();
+        long changes = authenticator.changeCount();
         Caller caller = authenticate(exchange, authorization);
         if (caller.kind() == CallerKind.TOLERATED) {
-            browsers.check(exchange.method(), exchange.request().getHeaders());
+            originCheck.check(exchange.method(), exchange.request().getHeaders());
         }
         exchange.caller(caller);
         if (authenticator.enabled()
                 && !anonymousAdmin
                 && (route.effect() == RouteEffect.READS || exchange.isParked())) {
-            exchange.showsOnlyIf(new AuthRecheck(authorization, caller, changes));
+            exchange.setAuthRecheck(new AuthRecheck(authorization, caller, changes));
         }
         boolean allowed = switch (route.audience()) {
-            case ROLE -> caller.has(route.role());
+            case ROLE -> caller.hasRole(route.role());
             case PER_KEY ->
-                caller.has(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
+                caller.hasRole(route.role()) || !caller.prefixesOf(route.role()).isEmpty();
             case MEMBERS_TOO -> {
                 exchange.fromMember(authenticator.isMember(authorization));
-                yield caller.has(route.role()) || caller.kind() == CallerKind.CLUSTER_TOKEN;
+                yield caller.hasRole(route.role()) || caller.kind() == CallerKind.CLUSTER_TOKEN;
             }
         };
         if (!allowed) {
-            throw Authenticator.lacking(caller, route.role());
+            throw Authenticator.missingRole(caller, route.role());
         }
     }
 
@@ -76,27 +79,27 @@ public final class AccessControl {
     private final class AuthRecheck implements BooleanSupplier {
         private final String authorization;
         private Caller caller;
-        private long changes;
+        private long changeCount;
 
-        AuthRecheck(String authorization, Caller caller, long changes) {
+        AuthRecheck(String authorization, Caller caller, long changeCount) {
             this.authorization = authorization;
             this.caller = caller;
-            this.changes = changes;
+            this.changeCount = changeCount;
         }
 
         @Override
         public synchronized boolean getAsBoolean() {
-            long changesNow = authenticator.changes();
-            if (changesNow == changes && !authenticator.hasExpired(caller)) {
+            long currentChangeCount = authenticator.changeCount();
+            if (currentChangeCount == changeCount && !authenticator.hasExpired(caller)) {
                 return true;
             }
             try {
-                Caller now = authenticator.authenticate(authorization);
-                if (!now.grants().equals(caller.grants())) {
+                Caller currentCaller = authenticator.authenticate(authorization);
+                if (!currentCaller.grants().equals(caller.grants())) {
                     return false;
                 }
-                caller = now;
-                changes = changesNow;
+                caller = currentCaller;
+                changeCount = currentChangeCount;
                 return true;
             } catch (AuthException | ApiException revoked) {
                 return false;
@@ -109,26 +112,26 @@ public final class AccessControl {
             return authenticator.authenticate(authorization);
         }
         if (anonymousAdmin) {
-            return provenOrTolerated(authorization);
+            return authenticateLeniently(authorization);
         }
         InetSocketAddress network = network(exchange);
-        if (failures.isExhausted(network) && authenticator.isCostly(authorization)) {
+        if (failureLimiter.isExhausted(network) && authenticator.isExpensiveToVerify(authorization)) {
             throw new ApiException(ErrorCode.RATE_LIMITED, "too many failed authentication attempts from this address");
         }
         try {
             return authenticator.authenticate(authorization);
-        } catch (AuthException refused) {
-            failures.admit(network);
-            throw refused;
+        } catch (AuthException rejected) {
+            failureLimiter.admit(network);
+            throw rejected;
         }
     }
 
     /** Wrong credentials count as none: an open node served them too. */
-    private Caller provenOrTolerated(String authorization) {
+    private Caller authenticateLeniently(String authorization) {
         try {
             Caller caller = authenticator.authenticate(authorization);
             return caller.kind() == CallerKind.NONE ? Caller.TOLERATED : caller;
-        } catch (AuthException wrong) {
+        } catch (AuthException invalid) {
             return Caller.TOLERATED;
         }
     }
@@ -138,10 +141,10 @@ public final class AccessControl {
         InetSocketAddress client =
                 (InetSocketAddress) exchange.request().getConnectionMetaData().getRemoteSocketAddress();
         byte[] bytes = client.getAddress().getAddress();
-        if (bytes.length <= NETWORK_BYTES_OF_IPV6) {
+        if (bytes.length <= IPV6_PREFIX_BYTES) {
             return client;
         }
-        Arrays.fill(bytes, NETWORK_BYTES_OF_IPV6, bytes.length, (byte) 0);
+        Arrays.fill(bytes, IPV6_PREFIX_BYTES, bytes.length, (byte) 0);
         try {
             return new InetSocketAddress(InetAddress.getByAddress(bytes), 0);
         } catch (UnknownHostException impossible) {

@@ -21,11 +21,12 @@ final class AccessLog {
     static void write(Exchange exchange, long nanos) {
         StringBuilder line = new StringBuilder(256);
         line.append("{\"time\":\"").append(Instant.now()).append('"');
-        text(line, "request_id", exchange.requestId());
-        text(line, "method", exchange.method());
-        text(line, "route", exchange.route() == null ? "" : exchange.route().template());
-        text(line, "caller", exchange.caller().name());
-        text(line, "remote", remote(exchange));
+        appendField(line, "request_id", exchange.requestId());
+        appendField(line, "method", exchange.method());
+        appendField(
+                line, "route", exchange.route() == null ? "" : exchange.route().template());
+        appendField(line, "caller", exchange.caller().name());
+        appendField(line, "remote", remoteAddress(exchange));
         line.append(",\"status\":").append(exchange.status());
         line.append(",\"duration_ms\":").append(nanos / 1000 / 1000.0);
         line.append(",\"request_bytes\":").append(exchange.requestBytes());
@@ -33,13 +34,13 @@ final class AccessLog {
         LOG.info("{}", line);
     }
 
-    private static void text(StringBuilder line, String name, String value) {
+    private static void appendField(StringBuilder line, String name, String value) {
         line.append(",\"").append(name).append("\":\"");
         JsonStringEncoder.getInstance().quoteAsString(value, line);
         line.append('"');
     }
 
-    static String remote(Exchange exchange) {
+    static String remoteAddress(Exchange exchange) {
         return exchange.request().getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
                 : "";

@@ -35,13 +35,13 @@ public final class AdmissionControl {
     /** @throws ApiException OVERLOADED or RATE_LIMITED */
     void check(Exchange exchange) {
         Request request = exchange.request();
-        if (exchange.route().waits(exchange.target().query())) {
+        if (exchange.route().mayWait(exchange.target().query())) {
             inFlight.park(exchange);
-            exchange.connection().rememberNoHeaders();
+            exchange.connection().disableHeaderCache();
         }
         // The node that the client called has already counted this request. Here, all clients of that node would count
         // as one.
-        if (mark.isProvenIn(request.getHeaders())) {
+        if (mark.isVerifiedIn(request.getHeaders())) {
             return;
         }
         if (!rateLimiter.admit(request.getConnectionMetaData().getRemoteSocketAddress())) {
@@ -60,7 +60,7 @@ public final class AdmissionControl {
     void checkCapacity(Exchange exchange) {
         HttpFields headers = exchange.request().getHeaders();
         Caller caller = exchange.caller();
-        boolean member = mark.canProve() ? mark.isProvenIn(headers) : ForwardingMark.isIn(headers);
+        boolean member = mark.canVerify() ? mark.isVerifiedIn(headers) : ForwardingMark.isPresentIn(headers);
         boolean authenticated = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
         if (member || exchange.isFromMember()) {
             exchange.connection().socket().markAsMember();
@@ -70,7 +70,7 @@ public final class AdmissionControl {
         int limit = Math.min(connections.max(), InFlightRequests.EXCHANGES_MAX);
         if (!exchange.route().isData()) {
             limit += RESERVED_FOR_MEMBERS + RESERVED_FOR_OPERATIONS;
-        } else if (member || (authenticated && caller.has(Role.ADMIN))) {
+        } else if (member || (authenticated && caller.hasRole(Role.ADMIN))) {
             limit += RESERVED_FOR_MEMBERS;
         }
         if (!exchange.isParked() && inFlight.count() > limit) {

@@ -55,7 +55,7 @@ public final class AgentAuditLog {
     private final LongAdder lost;
     private volatile String failure;
     private volatile String remedy;
-    private volatile boolean unforced;
+    private volatile boolean needsFsync;
 
     /** @param mark by which members prove who they are */
     public AgentAuditLog(
@@ -66,7 +66,7 @@ public final class AgentAuditLog {
         this.nanoTime = nanoTime;
         this.written = metrics.counter(MetricsCatalog.AUDIT_ENTRIES);
         this.lost = metrics.counter(MetricsCatalog.AUDIT_ERRORS);
-        this.thread = new AuditThread(this::force);
+        this.thread = new AuditThread(this::fsync);
     }
 
     public AuditFiles files() {
@@ -74,9 +74,9 @@ public final class AgentAuditLog {
     }
 
     /** Queues the line for a response that is about to be sent. Returns empty if the request needs none. */
-    Optional<CompletableFuture<Void>> answered(Exchange exchange, int status, byte[] content) {
-        if (!AuditedRoutes.include(exchange.route(), status)
-                && !exchange.trace().hasRaisedFormats()) {
+    Optional<CompletableFuture<Void>> recordResponse(Exchange exchange, int status, byte[] content) {
+        if (!AuditedRoutes.isAudited(exchange.route(), status)
+                && !exchange.trace().hasUpgradedFormats()) {
             return Optional.empty();
         }
         if (status < 400) {
@@ -84,15 +84,15 @@ public final class AgentAuditLog {
         }
         String code = code(content);
         int suppressed =
-                budget(String.valueOf(code), AccessLog.remote(exchange)).take();
+                budget(String.valueOf(code), AccessLog.remoteAddress(exchange)).tryAcquire();
         return suppressed < 0 ? Optional.empty() : Optional.of(write(entry(exchange, status, code, suppressed)));
     }
 
     /** With too many addresses at a time, the further ones share one budget for each code. */
     private RejectionBudget budget(String code, String address) {
-        String own = code + " " + address;
+        String key = code + " " + address;
         return budgets.computeIfAbsent(
-                budgets.size() < BUDGETS_MAX || budgets.containsKey(own) ? own : code,
+                budgets.size() < BUDGETS_MAX || budgets.containsKey(key) ? key : code,
                 unseen -> new RejectionBudget(nanoTime));
     }
 
@@ -105,7 +105,7 @@ public final class AgentAuditLog {
                 exchange.requestId(),
                 exchange.caller().name(),
                 header(exchange, OPERATOR),
-                AccessLog.remote(exchange),
+                AccessLog.remoteAddress(exchange),
                 forwarder.node(),
                 forwarder.address(),
                 exchange.trace().has(RequestPhase.FORWARD) ? Boolean.TRUE : null,
@@ -120,7 +120,7 @@ public final class AgentAuditLog {
     }
 
     private static String header(Exchange exchange, String name) {
-        return AuditTarget.shortened(exchange.request().getHeaders().get(name));
+        return AuditTarget.truncate(exchange.request().getHeaders().get(name));
     }
 
     private static Long lease(Exchange exchange) {
@@ -131,7 +131,7 @@ public final class AgentAuditLog {
     private static String code(byte[] content) {
         try {
             JsonNode code = Json.mapper().readTree(content).path("code");
-            return code.isTextual() ? AuditTarget.shortened(code.asText()) : null;
+            return code.isTextual() ? AuditTarget.truncate(code.asText()) : null;
         } catch (IOException e) {
             return null;
         }
@@ -153,26 +153,26 @@ public final class AgentAuditLog {
     private void append(String line) {
         try {
             files.append(line);
-            unforced = true;
+            needsFsync = true;
             failure = null;
             written.increment();
         } catch (IOException | RuntimeException e) {
-            failed("cannot write to the audit log", e);
+            recordFailure("cannot write to the audit log", e);
             LOG.warn("audit line={}", line);
         }
     }
 
     /** Called every second, so a power cut loses at most the lines of one second. */
-    private void force() {
-        budgets.values().removeIf(RejectionBudget::isAsNew);
-        if (!unforced) {
+    private void fsync() {
+        budgets.values().removeIf(RejectionBudget::isIdle);
+        if (!needsFsync) {
             return;
         }
-        unforced = false;
+        needsFsync = false;
         try {
-            files.force();
+            files.sync();
         } catch (IOException | RuntimeException e) {
-            failed("cannot fsync the audit log", e);
+            recordFailure("cannot fsync the audit log", e);
         }
     }
 
@@ -180,12 +180,12 @@ public final class AgentAuditLog {
         thread.close();
     }
 
-    private void failed(String what, Exception e) {
+    private void recordFailure(String action, Exception e) {
         lost.increment();
         if (failure == null) {
-            LOG.error("{} dir={} error={}", what, files.directory(), e.toString());
+            LOG.error("{} dir={} error={}", action, files.directory(), e.toString());
         }
-        failure = what + ": " + ErrorMessages.of(e) + "; lines that could not be written are in the agent's log";
+        failure = action + ": " + ErrorMessages.of(e) + "; lines that could not be written are in the agent's log";
         remedy = ServiceSandbox.remedy(files.directory(), e).orElse(null);
     }
 
@@ -196,7 +196,7 @@ public final class AgentAuditLog {
                     HealthProblem.AUDIT,
                     "the disk of the audit log in " + files.directory() + " is stalled; lines are queued in memory"));
         }
-        return Optional.ofNullable(failure).map(words -> new HealthProblem(HealthProblem.AUDIT, words, remedy));
+        return Optional.ofNullable(failure).map(message -> new HealthProblem(HealthProblem.AUDIT, message, remedy));
     }
 
     /**
@@ -226,10 +226,10 @@ public final class AgentAuditLog {
         /** @return {@code null} when nothing is named, and for requests about keys unless they raised the formats */
         static Map<String, String> of(Exchange exchange) {
             if (exchange.route().isData()) {
-                return exchange.trace().hasRaisedFormats() ? Map.of("first_use", "ttl or sessions") : null;
+                return exchange.trace().hasUpgradedFormats() ? Map.of("first_use", "ttl or sessions") : null;
             }
             Optional<String> name = Optional.ofNullable(exchange.parameters()).flatMap(query -> query.text("name"));
-            return name.map(text -> Map.of("name", shortened(text))).orElseGet(() -> of(exchange.body()));
+            return name.map(text -> Map.of("name", truncate(text))).orElseGet(() -> of(exchange.body()));
         }
 
         static Map<String, String> of(byte[] body) {
@@ -242,18 +242,18 @@ public final class AgentAuditLog {
             } catch (IOException noJson) {
                 return null;
             }
-            Map<String, String> named = new TreeMap<>();
+            Map<String, String> fields = new TreeMap<>();
             for (String field : FIELDS) {
                 JsonNode value = json == null ? null : json.get(field);
                 if (value != null && value.isValueNode() && !value.isNull()) {
-                    named.put(field, shortened(value.asText()));
+                    fields.put(field, truncate(value.asText()));
                 }
             }
-            return named.isEmpty() ? null : named;
+            return fields.isEmpty() ? null : fields;
         }
 
         /** Callers choose these texts, so they are shortened: they must not fill the audit trail. */
-        static String shortened(String text) {
+        static String truncate(String text) {
             return text == null || text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
         }
     }
@@ -271,11 +271,11 @@ public final class AgentAuditLog {
          *
          * @param route {@code null} when none fits
          */
-        static boolean include(Route route, int status) {
+        static boolean isAudited(Route route, int status) {
             if (route == null) {
                 return false;
             }
-            if (isRefusal(status)) {
+            if (isAuthFailure(status)) {
                 return true;
             }
             if (route.role() != Role.ADMIN && route.role() != Role.BACKUP) {
@@ -288,7 +288,7 @@ public final class AgentAuditLog {
             };
         }
 
-        private static boolean isRefusal(int status) {
+        private static boolean isAuthFailure(int status) {
             return status == 401 || status == 403;
         }
 
@@ -312,19 +312,19 @@ public final class AgentAuditLog {
             this.fullAtNanos = nanoTime.getAsLong();
         }
 
-        synchronized boolean isAsNew() {
+        synchronized boolean isIdle() {
             return suppressed == 0 && nanoTime.getAsLong() - fullAtNanos >= 0;
         }
 
         /** @return -1 when this one is not written down, else how many were not since the last that was */
-        synchronized int take() {
+        synchronized int tryAcquire() {
             long now = nanoTime.getAsLong();
-            long begins = Math.max(0, fullAtNanos - now);
-            if (begins + NANOS_PER_LINE > BURST * NANOS_PER_LINE) {
+            long debtNanos = Math.max(0, fullAtNanos - now);
+            if (debtNanos + NANOS_PER_LINE > BURST * NANOS_PER_LINE) {
                 suppressed++;
                 return -1;
             }
-            fullAtNanos = now + begins + NANOS_PER_LINE;
+            fullAtNanos = now + debtNanos + NANOS_PER_LINE;
             int before = suppressed;
             suppressed = 0;
             return before;

@@ -19,7 +19,7 @@ final class AuditThread implements AutoCloseable {
     private final Runnable fsync;
     private final Semaphore queueSlots = new Semaphore(QUEUED_MAX);
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, DaemonThreads.named("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
+            1, DaemonThreads.factory("http-audit"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
 
     /** @param fsync runs every second, and at the end */

@@ -15,7 +15,7 @@ public final class BodyBudget {
     }
 
     /** Takes {@code bytes} from the budget, or returns false and takes nothing. */
-    boolean take(long bytes) {
+    boolean tryAcquire(long bytes) {
         if (used.addAndGet(bytes) <= bytesMax) {
             return true;
         }
@@ -23,7 +23,7 @@ public final class BodyBudget {
         return false;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         used.addAndGet(-bytes);
     }
 

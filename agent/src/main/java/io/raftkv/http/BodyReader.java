@@ -19,44 +19,44 @@ final class BodyReader implements Runnable, Invocable {
     private static final int UNCOUNTED_BYTES = 1024;
 
     private static final byte[] EMPTY = new byte[0];
-    private static final int FIRST_BYTES_MAX = 64 * 1024;
+    private static final int INITIAL_CAPACITY_MAX = 64 * 1024;
 
     private final Request request;
     private final BodySizeLimit limit;
     private final BodyBudget budget;
-    private final Consumer<byte[]> whole;
-    private final Consumer<Throwable> failed;
-    private final long announced;
+    private final Consumer<byte[]> onComplete;
+    private final Consumer<Throwable> onFailure;
+    private final long contentLength;
 
     private byte[] buffer = EMPTY;
     private int length;
-    private long taken;
+    private long reservedBytes;
 
     BodyReader(
             Request request,
             BodySizeLimit limit,
             BodyBudget budget,
-            Consumer<byte[]> whole,
-            Consumer<Throwable> failed) {
+            Consumer<byte[]> onComplete,
+            Consumer<Throwable> onFailure) {
         this.request = request;
         this.limit = limit;
         this.budget = budget;
-        this.whole = whole;
-        this.failed = failed;
-        this.announced = request.getLength();
+        this.onComplete = onComplete;
+        this.onFailure = onFailure;
+        this.contentLength = request.getLength();
     }
 
     /** Refuses a body at once if its announced size is too large. */
     void start() {
-        if (announced > limit.bytes()) {
+        if (contentLength > limit.bytes()) {
             throw tooLarge();
         }
         run();
     }
 
     /** Bytes taken from the budget so far. The owner of the exchange returns them at the end. */
-    long takenBytes() {
-        return taken;
+    long reservedBytes() {
+        return reservedBytes;
     }
 
     @Override
@@ -69,7 +69,7 @@ final class BodyReader implements Runnable, Invocable {
                     return;
                 }
                 if (Content.Chunk.isFailure(chunk)) {
-                    failed.accept(chunk.getFailure());
+                    onFailure.accept(chunk.getFailure());
                     return;
                 }
                 try {
@@ -82,15 +82,15 @@ final class BodyReader implements Runnable, Invocable {
                 }
             }
         } catch (ApiException e) {
-            failed.accept(e);
+            onFailure.accept(e);
             return;
         }
         if (request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
                 && !((RawTargetConnection) request.getConnectionMetaData().getConnection()).isLastChunkSeen()) {
-            failed.accept(new EOFException("the body ended before its last chunk"));
+            onFailure.accept(new EOFException("the body ended before its last chunk"));
             return;
         }
-        whole.accept(length == buffer.length ? buffer : Arrays.copyOf(buffer, length));
+        onComplete.accept(length == buffer.length ? buffer : Arrays.copyOf(buffer, length));
     }
 
     private void append(Content.Chunk chunk) {
@@ -109,16 +109,17 @@ final class BodyReader implements Runnable, Invocable {
     }
 
     private void grow(int needed) {
-        long wanted = buffer.length == 0 ? Math.min(announced, FIRST_BYTES_MAX) : 2L * buffer.length;
-        if (announced > 0) {
-            wanted = Math.min(wanted, announced);
+        long preferredCapacity =
+                buffer.length == 0 ? Math.min(contentLength, INITIAL_CAPACITY_MAX) : 2L * buffer.length;
+        if (contentLength > 0) {
+            preferredCapacity = Math.min(preferredCapacity, contentLength);
         }
-        int capacity = (int) Math.max(needed, Math.min(wanted, limit.bytes()));
-        int more = Math.max(capacity, UNCOUNTED_BYTES) - Math.max(buffer.length, UNCOUNTED_BYTES);
-        if (!budget.take(more)) {
+        int capacity = (int) Math.max(needed, Math.min(preferredCapacity, limit.bytes()));
+        int additionalBytes = Math.max(capacity, UNCOUNTED_BYTES) - Math.max(buffer.length, UNCOUNTED_BYTES);
+        if (!budget.tryAcquire(additionalBytes)) {
             throw new ApiException(ErrorCode.OVERLOADED, "too many request bodies are being received at once");
         }
-        taken += more;
+        reservedBytes += additionalBytes;
         buffer = Arrays.copyOf(buffer, capacity);
     }
 

@@ -41,7 +41,7 @@ public final class ClientRateLimiter {
         }
         long now = nanoClock.getAsLong();
         return buckets.get(address.getAddress(), ignored -> new Bucket(now, perSecond))
-                .take(now, perSecond);
+                .tryAcquire(now, perSecond);
     }
 
     /** Whether {@link #admit} would say no. Remembers no address, and takes nothing. */
@@ -66,7 +66,7 @@ public final class ClientRateLimiter {
             return tokens < 1;
         }
 
-        synchronized boolean take(long now, int perSecond) {
+        synchronized boolean tryAcquire(long now, int perSecond) {
             if (isEmpty(now, perSecond)) {
                 return false;
             }

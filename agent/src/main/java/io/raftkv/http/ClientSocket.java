@@ -44,12 +44,12 @@ public final class ClientSocket extends SocketChannelEndPoint {
     private volatile boolean member;
 
     // All three under the lock of this object.
-    private boolean watched;
-    private boolean awaited;
+    private boolean readInterestSet;
+    private boolean readerWaiting;
     private Runnable onInput;
 
     /** The thread that runs a task of this socket. Needs no lock: no other thread can find itself here. */
-    private Thread working;
+    private Thread taskThread;
 
     public ClientSocket(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
         super(channel, selector, key, scheduler);
@@ -82,7 +82,7 @@ public final class ClientSocket extends SocketChannelEndPoint {
 
     /** At once if the caller is such a task of this socket. */
     void executeSoon(Runnable task) {
-        if (working == Thread.currentThread()) {
+        if (taskThread == Thread.currentThread()) {
             task.run();
         } else {
             execute(task);
@@ -111,23 +111,23 @@ public final class ClientSocket extends SocketChannelEndPoint {
     synchronized void onInput(Runnable listener) {
         onInput = listener;
         if (listener != null) {
-            watch();
+            setReadInterest();
         }
     }
 
     /** On the selector's thread. If a task fails, the next ones still run. */
     public void run(Runnable task) {
-        working = Thread.currentThread();
+        taskThread = Thread.currentThread();
         try {
             task.run();
         } catch (RuntimeException e) {
             LOG.error("http connection task failed", e);
-        } catch (Error broken) {
+        } catch (Error error) {
             // This is not the problem of one connection: the process decides, as for every other thread.
             Thread thread = Thread.currentThread();
-            thread.getUncaughtExceptionHandler().uncaughtException(thread, broken);
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
         } finally {
-            working = null;
+            taskThread = null;
         }
     }
 
@@ -144,13 +144,13 @@ public final class ClientSocket extends SocketChannelEndPoint {
 
     @Override
     protected synchronized void needsFillInterest() {
-        awaited = true;
-        watch();
+        readerWaiting = true;
+        setReadInterest();
     }
 
-    private void watch() {
-        if (!watched) {
-            watched = true;
+    private void setReadInterest() {
+        if (!readInterestSet) {
+            readInterestSet = true;
             super.needsFillInterest();
         }
     }
@@ -167,12 +167,12 @@ public final class ClientSocket extends SocketChannelEndPoint {
             execute(onInput);
             onInput = null;
         }
-        boolean wanted = awaited;
-        awaited = false;
-        if (ready == SelectionKey.OP_READ && wanted) {
+        boolean hadReader = readerWaiting;
+        readerWaiting = false;
+        if (ready == SelectionKey.OP_READ && hadReader) {
             return wakeReader;
         }
-        watched = false;
+        readInterestSet = false;
         Runnable task = super.onSelected();
         return ready == SelectionKey.OP_READ ? null : task;
     }

@@ -150,7 +150,7 @@ public final class ConnectionLimit implements Connection.Listener {
         if (connection instanceof RawTargetConnection http) {
             open.add(http);
             if (count() > max) {
-                http.rememberNoHeaders();
+                http.disableHeaderCache();
             }
         }
     }

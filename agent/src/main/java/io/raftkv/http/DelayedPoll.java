@@ -17,23 +17,23 @@ public final class DelayedPoll {
 
     private final ScheduledExecutorService timer;
     private final Runnable poll;
-    private final AtomicBoolean asked = new AtomicBoolean();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** @param poll calls {@link #ask} if somebody still waits afterwards */
+    /** @param poll calls {@link #schedule} if somebody still waits afterwards */
     public DelayedPoll(ScheduledExecutorService timer, Runnable poll) {
         this.timer = timer;
         this.poll = poll;
     }
 
     /** Polls once in a moment, for all who ask until then. */
-    public void ask() {
-        if (asked.compareAndSet(false, true)) {
+    public void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
             timer.schedule(this::run, DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Polls at once, for one who knows that something has changed. */
-    void hurry() {
+    void pollNow() {
         try {
             timer.execute(this::poll);
         } catch (RejectedExecutionException closed) {
@@ -43,7 +43,7 @@ public final class DelayedPoll {
 
     private void run() {
         // First, so that nobody who comes during the poll is forgotten.
-        asked.set(false);
+        scheduled.set(false);
         poll();
     }
 
@@ -52,7 +52,7 @@ public final class DelayedPoll {
             poll.run();
         } catch (RuntimeException e) {
             LOG.error("http poll failed", e);
-            ask();
+            schedule();
         }
     }
 }

@@ -44,7 +44,7 @@ final class ErrorBody {
     }
 
     /** What a client should know beyond the body. @param revision of the key, with CONDITION_FAILED only */
-    static HttpField hint(ErrorCode code, Long revision) {
+    static HttpField headerFor(ErrorCode code, Long revision) {
         return switch (code) {
             case UNAUTHENTICATED -> BEARER;
             case OVERLOADED, RATE_LIMITED, NO_LEADER, NOT_READY, DRAINING -> RETRY_SOON;

@@ -35,10 +35,10 @@ public final class Exchange implements Callback {
     public static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
     public static final HttpField BINARY = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/octet-stream");
     /** A proxy that answers from its memory would serve a stale value as a linearizable one. */
-    private static final HttpField NOT_CACHED = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
+    private static final HttpField NO_CACHE = new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-cache, no-store");
 
     /** No web page can load a value as a script or a style sheet. */
-    private static final HttpField NOT_SNIFFED = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
+    private static final HttpField NO_SNIFF = new PreEncodedHttpField("X-Content-Type-Options", "nosniff");
 
     public static final String REQUEST_ID = "X-Request-ID";
     public static final byte[] EMPTY = new byte[0];
@@ -47,19 +47,19 @@ public final class Exchange implements Callback {
 
     private final ServerContext context;
     private final Request request;
-    private final ResponseWriter answer;
+    private final ResponseWriter respond;
     private final Callback callback;
     private final String requestId;
     private final long startNanos = System.nanoTime();
-    private final Thread dispatching = Thread.currentThread();
-    private final RequestProgress handover = new RequestProgress();
+    private final Thread dispatchThread = Thread.currentThread();
+    private final RequestProgress requestProgress = new RequestProgress();
     private final RequestTrace trace = new RequestTrace();
 
     private RawRequestTarget target;
     private Route route;
     private Caller caller = Caller.ANONYMOUS;
     private boolean fromMember;
-    private BooleanSupplier stillAllowed;
+    private BooleanSupplier authRecheck;
     private QueryParameters parameters;
     private byte[] body = EMPTY;
     private BodyReader bodyReader;
@@ -69,12 +69,12 @@ public final class Exchange implements Callback {
     private volatile WaitingWrite waiting;
     private volatile long attemptNanos = startNanos;
     /** What the connection had before a wait or a large answer; 0 if nothing was changed. */
-    private long idleMillisBefore;
+    private long savedIdleTimeoutMillis;
 
     Exchange(ServerContext context, Request request, Response response, Callback callback, String requestId) {
         this.context = context;
         this.request = request;
-        this.answer = new ResponseWriter(response, context.answerBudget());
+        this.respond = new ResponseWriter(response, context.responseBudget());
         this.callback = callback;
         this.requestId = requestId;
     }
@@ -143,26 +143,26 @@ public final class Exchange implements Callback {
     }
 
     /** @param allowed is asked once more when there is something to show */
-    void showsOnlyIf(BooleanSupplier allowed) {
-        stillAllowed = allowed;
+    void setAuthRecheck(BooleanSupplier allowed) {
+        authRecheck = allowed;
     }
 
     /** Whether the credentials still hold with which the request came. */
-    public boolean isStillAllowed() {
-        return stillAllowed == null || stillAllowed.getAsBoolean();
+    public boolean isStillAuthorized() {
+        return authRecheck == null || authRecheck.getAsBoolean();
     }
 
     /** The request may last as long as its client wants: no time limit holds, and its duration is not measured. */
     void park() {
         parked = true;
-        limitIdlenessToTheEnd(0);
+        setIdleTimeoutUntilComplete(0);
     }
 
     boolean isParked() {
         return parked;
     }
 
-    public void waitsAs(WaitingWrite write) {
+    public void setWaitingWrite(WaitingWrite write) {
         waiting = write;
     }
 
@@ -170,9 +170,9 @@ public final class Exchange implements Callback {
         return waiting != null;
     }
 
-    /** See {@link WaitingWrite#goesOn}. */
-    public boolean goesOnWaiting() {
-        return waiting != null && waiting.goesOn();
+    /** See {@link WaitingWrite#continueWaiting}. */
+    public boolean continueWaiting() {
+        return waiting != null && waiting.continueWaiting();
     }
 
     /** The time limits for finding the leader and for its answer count from now. */
@@ -189,7 +189,7 @@ public final class Exchange implements Callback {
     }
 
     /** Tells once that the client of a parked request has left, or has something else to say. */
-    public void onImpatience(Runnable listener) {
+    public void onClientInput(Runnable listener) {
         // The rest of a body that nobody reads would look the same.
         if (!RequestBodyDrainer.isNeeded(request, bodyComplete)) {
             connection().socket().onInput(listener);
@@ -197,10 +197,10 @@ public final class Exchange implements Callback {
     }
 
     /** Who has written something is told so, whatever has become of its credentials. */
-    private boolean refuseIfRevoked() {
-        boolean revoked = !isStillAllowed() && route.effect() == RouteEffect.READS;
+    private boolean rejectIfRevoked() {
+        boolean revoked = !isStillAuthorized() && route.effect() == RouteEffect.READS;
         if (revoked) {
-            error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
+            error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
         }
         return revoked;
     }
@@ -223,29 +223,29 @@ public final class Exchange implements Callback {
     }
 
     public int status() {
-        return answer.status();
+        return respond.status();
     }
 
     int responseBytes() {
-        return answer.bytes();
+        return respond.bytes();
     }
 
     long requestBytes() {
         return bodyReader == null ? 0 : body.length;
     }
 
-    public boolean isAnswered() {
-        return handover.isAnswered();
+    public boolean hasResponded() {
+        return requestProgress.hasResponded();
     }
 
-    /** See {@link RequestProgress#handOver}. */
-    public boolean handOver() {
-        return handover.handOver();
+    /** See {@link RequestProgress#tryMarkSubmitted}. */
+    public boolean tryMarkSubmitted() {
+        return requestProgress.tryMarkSubmitted();
     }
 
     /** Nothing was proposed after all. */
-    public void takeBack() {
-        handover.takeBack();
+    public void unmarkSubmitted() {
+        requestProgress.unmarkSubmitted();
     }
 
     /** Reads the body, then calls {@code next}. */
@@ -254,8 +254,8 @@ public final class Exchange implements Callback {
                 request,
                 limit,
                 context.bodyBudget(),
-                whole -> {
-                    body = whole;
+                received -> {
+                    body = received;
                     bodyComplete = true;
                     next.run();
                 },
@@ -274,13 +274,13 @@ public final class Exchange implements Callback {
     }
 
     /** Answers with {@code onValue} when the future completes, or with the error that it fails with. */
-    public <T> void answerWhen(CompletableFuture<T> future, Consumer<T> onValue) {
+    public <T> void respondWhen(CompletableFuture<T> future, Consumer<T> onValue) {
         future.whenComplete((value, failure) -> {
             if (failure != null) {
                 fail(failure);
                 return;
             }
-            if (refuseIfRevoked()) {
+            if (rejectIfRevoked()) {
                 return;
             }
             try {
@@ -293,50 +293,50 @@ public final class Exchange implements Callback {
 
     /** A response header; only before the answer. */
     public void responseHeader(HttpField field) {
-        if (!isAnswered()) {
-            answer.header(field);
+        if (!hasResponded()) {
+            respond.header(field);
         }
     }
 
     /** Of the answer that was sent. */
     public String responseHeader(HttpHeader header) {
-        return answer.header(header);
+        return respond.header(header);
     }
 
     /** Ends with a line feed, so that after curl the next answer or the prompt starts on a new line. */
-    public void answerJson(int status, Object value) {
+    public void respondJson(int status, Object value) {
         try {
             byte[] json = Json.mapper().writeValueAsBytes(value);
             byte[] line = Arrays.copyOf(json, json.length + 1);
             line[json.length] = '\n';
-            answer(status, JSON, line);
+            respond(status, JSON, line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Sends the answer, unless one was sent. @param contentType {@code null} for none */
-    public void answer(int status, HttpField contentType, byte[] content) {
-        answer(status, contentType, content, null);
+    public void respond(int status, HttpField contentType, byte[] content) {
+        respond(status, contentType, content, null);
     }
 
-    /** @param more a further header, {@code null} for none */
-    public void answer(int status, HttpField contentType, byte[] content, HttpField more) {
-        if (isAnswered()) {
+    /** @param extraHeader a further header, {@code null} for none */
+    public void respond(int status, HttpField contentType, byte[] content, HttpField extraHeader) {
+        if (hasResponded()) {
             return;
         }
-        int counted = isCounted(status) ? ResponseWriter.weight(content) : 0;
-        if (!context.answerBudget().take(counted)) {
+        int reservedBytes = isChargedToBudget(status) ? ResponseWriter.weight(content) : 0;
+        if (!context.responseBudget().tryAcquire(reservedBytes)) {
             error(ErrorCode.OVERLOADED, "too many large responses are waiting for slow clients", null);
-        } else if (handover.claimAnswer()) {
-            send(status, contentType, content, more, counted);
+        } else if (requestProgress.claimResponse()) {
+            send(status, contentType, content, extraHeader, reservedBytes);
         } else {
-            context.answerBudget().giveBack(counted);
+            context.responseBudget().release(reservedBytes);
         }
     }
 
     /** Whatever was written must be answered, however large the answer is. */
-    private boolean isCounted(int status) {
+    private boolean isChargedToBudget(int status) {
         return status == 200 && route != null && route.effect() == RouteEffect.READS;
     }
 
@@ -346,18 +346,18 @@ public final class Exchange implements Callback {
      * @return {@code null} if the request was already answered
      */
     public Response stream(HttpField contentType) {
-        if (refuseIfRevoked() || !handover.claimAnswer()) {
+        if (rejectIfRevoked() || !requestProgress.claimResponse()) {
             return null;
         }
         // Among the streams only backups are audited, and they run on their own threads.
-        context.observer().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
-        head(contentType, null);
-        return answer.stream();
+        context.recorder().audit(this, 200, EMPTY).ifPresent(CompletableFuture::join);
+        setHeaders(contentType, null);
+        return respond.stream();
     }
 
     /** How many bytes of it were sent. */
-    public void streamed(long bytes) {
-        answer.streamed(bytes);
+    public void recordStreamedBytes(long bytes) {
+        respond.recordStreamedBytes(bytes);
     }
 
     /**
@@ -366,17 +366,17 @@ public final class Exchange implements Callback {
      * @param millis 0 for no limit
      * @return the previous limit; restore it before the answer ends, because the connection may serve more requests
      */
-    public long limitIdleness(long millis) {
+    public long setIdleTimeout(long millis) {
         EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
         long before = connection.getIdleTimeout();
         connection.setIdleTimeout(millis);
         return before;
     }
 
-    private void limitIdlenessToTheEnd(long millis) {
-        long before = limitIdleness(millis);
-        if (idleMillisBefore == 0) {
-            idleMillisBefore = before;
+    private void setIdleTimeoutUntilComplete(long millis) {
+        long before = setIdleTimeout(millis);
+        if (savedIdleTimeoutMillis == 0) {
+            savedIdleTimeoutMillis = before;
         }
     }
 
@@ -389,42 +389,42 @@ public final class Exchange implements Callback {
      * Answers are written on the threads of the connections. Where results come from, the next ones must not wait for
      * sockets.
      */
-    private void send(int status, HttpField contentType, byte[] content, HttpField more, int counted) {
+    private void send(int status, HttpField contentType, byte[] content, HttpField extraHeader, int reservedBytes) {
         Runnable sending = () -> {
-            head(contentType, more);
+            setHeaders(contentType, extraHeader);
             if (ResponseWriter.weight(content) > 0) {
                 // Clients may rest between requests for longer than they may leave an answer in our memory.
-                limitIdlenessToTheEnd(ResponseWriter.TAKING_TIME.toMillis());
+                setIdleTimeoutUntilComplete(ResponseWriter.WRITE_TIMEOUT.toMillis());
             }
-            answer.send(status, content, counted, this);
+            respond.send(status, content, reservedBytes, this);
         };
-        Optional<CompletableFuture<Void>> audited = context.observer().audit(this, status, content);
+        Optional<CompletableFuture<Void>> audited = context.recorder().audit(this, status, content);
         if (audited.isPresent()) {
             audited.get().thenRun(() -> connection().execute(sending));
-        } else if (Thread.currentThread() == dispatching) {
+        } else if (Thread.currentThread() == dispatchThread) {
             sending.run();
         } else {
             connection().execute(sending);
         }
     }
 
-    private void head(HttpField contentType, HttpField more) {
-        answer.header(new HttpField(REQUEST_ID, requestId));
-        answer.header(NOT_CACHED);
-        answer.header(NOT_SNIFFED);
+    private void setHeaders(HttpField contentType, HttpField extraHeader) {
+        respond.header(new HttpField(REQUEST_ID, requestId));
+        respond.header(NO_CACHE);
+        respond.header(NO_SNIFF);
         HttpField cluster = context.clusterField();
         if (cluster != null) {
-            answer.header(cluster);
+            respond.header(cluster);
         }
         if (contentType != null) {
-            answer.header(contentType);
+            respond.header(contentType);
         }
-        if (more != null) {
-            answer.header(more);
+        if (extraHeader != null) {
+            respond.header(extraHeader);
         }
-        String timing = context.observer().serverTiming(this);
+        String timing = context.recorder().serverTiming(this);
         if (timing != null) {
-            answer.header(new HttpField("Server-Timing", timing));
+            respond.header(new HttpField("Server-Timing", timing));
         }
     }
 
@@ -432,10 +432,10 @@ public final class Exchange implements Callback {
     public void fail(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof NotLeaderException elsewhere) {
-            context.forwarder().forward(this, elsewhere);
-        } else if (cause instanceof ApiException known) {
-            error(known.code(), known.getMessage(), null);
+        if (cause instanceof NotLeaderException notLeader) {
+            context.forwarder().forward(this, notLeader);
+        } else if (cause instanceof ApiException apiException) {
+            error(apiException.code(), apiException.getMessage(), null);
         } else if (isReadingBody()) {
             // Truncated, badly chunked or too slow: the connection cannot be used again, and nothing was stored.
             error(ErrorCode.BAD_REQUEST, "the body ended before it was complete", null);
@@ -456,23 +456,23 @@ public final class Exchange implements Callback {
     /** @param current the key whose condition failed, as JSON; {@code null} for none */
     public void error(ErrorCode code, String message, Long revision, String current) {
         byte[] content = ErrorBody.of(new ApiError(message, code.name(), requestId, revision), current);
-        answer(code.httpStatus(), JSON, content, ErrorBody.hint(code, revision));
+        respond(code.httpStatus(), JSON, content, ErrorBody.headerFor(code, revision));
     }
 
     /** The time limit has passed. */
     void expire(Duration limit) {
         RequestBodyDrainer draining = drain;
         if (draining != null) {
-            draining.giveUp();
+            draining.abort();
             return;
         }
-        RequestStage now = handover.stage();
+        RequestStage stage = requestProgress.stage();
         // If the request changes its state at this very moment, the next check finds it in the new one.
-        if (now == RequestStage.ANSWERED && answer.isOverdue()) {
+        if (stage == RequestStage.ANSWERED && respond.isOverdue()) {
             // A client that reads a byte now and then is never idle, and would keep the answer in memory for ever.
             disconnect();
         }
-        if (!handover.claimAnswerAt(now)) {
+        if (!requestProgress.claimResponseAt(stage)) {
             return;
         }
         ErrorCode code = ErrorCode.TIMEOUT;
@@ -480,7 +480,7 @@ public final class Exchange implements Callback {
         if (isReadingBody()) {
             code = ErrorCode.BAD_REQUEST;
             message = "the body was not complete within " + limit.toMillis() + " ms";
-        } else if (now == RequestStage.HANDED_OVER && route.effect() == RouteEffect.WRITES) {
+        } else if (stage == RequestStage.HANDED_OVER && route.effect() == RouteEffect.WRITES) {
             code = ErrorCode.OUTCOME_UNKNOWN;
             message += "; the request may still take effect";
         }
@@ -506,19 +506,19 @@ public final class Exchange implements Callback {
 
     private void complete(Throwable failure) {
         if (bodyReader != null) {
-            context.bodyBudget().giveBack(bodyReader.takenBytes());
+            context.bodyBudget().release(bodyReader.reservedBytes());
         }
-        answer.giveBack();
+        respond.releaseBudget();
         if (parked) {
             connection().socket().onInput(null);
         }
         if (waiting != null) {
-            waiting.finished();
+            waiting.onFinished();
         }
-        if (idleMillisBefore > 0) {
-            limitIdleness(idleMillisBefore);
+        if (savedIdleTimeoutMillis > 0) {
+            setIdleTimeout(savedIdleTimeoutMillis);
         }
-        context.observer().finished(this);
+        context.recorder().onFinished(this);
         if (failure == null) {
             callback.succeeded();
         } else {

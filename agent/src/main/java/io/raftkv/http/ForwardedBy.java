@@ -13,19 +13,20 @@ import org.eclipse.jetty.http.HttpFields;
  */
 record ForwardedBy(String node, String address) {
     static final String HEADER = "X-Raftkv-Forwarded-For";
-    private static final ForwardedBy NOBODY = new ForwardedBy(null, null);
-    private static final Pattern FORM = Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
+    private static final ForwardedBy NONE = new ForwardedBy(null, null);
+    private static final Pattern HEADER_PATTERN =
+            Pattern.compile("by=([A-Za-z0-9._-]{1,128});for=([0-9A-Fa-f.:%a-z]{1,64})");
 
     static ForwardedBy of(HttpFields headers, ForwardingMark mark) {
         String header = headers.get(HEADER);
-        if (header == null || mark.canProve() && !mark.isProvenIn(headers)) {
-            return NOBODY;
+        if (header == null || mark.canVerify() && !mark.isVerifiedIn(headers)) {
+            return NONE;
         }
-        Matcher said = FORM.matcher(header);
-        return said.matches() ? new ForwardedBy(said.group(1), said.group(2)) : NOBODY;
+        Matcher matcher = HEADER_PATTERN.matcher(header);
+        return matcher.matches() ? new ForwardedBy(matcher.group(1), matcher.group(2)) : NONE;
     }
 
     static String header(Exchange exchange) {
-        return "by=" + exchange.context().nodeId() + ";for=" + AccessLog.remote(exchange);
+        return "by=" + exchange.context().nodeId() + ";for=" + AccessLog.remoteAddress(exchange);
     }
 }

@@ -19,7 +19,7 @@ import org.eclipse.jetty.http.HttpFields;
 public final class ForwardingMark {
     static final String HEADER = "X-Raftkv-Forwarded";
 
-    static final String UNPROVEN = "1";
+    static final String UNVERIFIED = "1";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv forwarded request, version 1";
 
@@ -37,21 +37,21 @@ public final class ForwardingMark {
 
     /** What this node sends with a request that it forwards. */
     String value() {
-        return canProve() ? proofs.get(0) : UNPROVEN;
+        return canVerify() ? proofs.get(0) : UNVERIFIED;
     }
 
     /** Whether these headers claim to be from a forwarded request. */
-    static boolean isIn(HttpFields headers) {
+    static boolean isPresentIn(HttpFields headers) {
         return headers.contains(HEADER);
     }
 
     /** Whether the members share a secret that outsiders do not have. */
-    boolean canProve() {
+    boolean canVerify() {
         return !proofs.isEmpty();
     }
 
     /** Whether a member of this cluster forwarded the request, and so has already admitted it. */
-    boolean isProvenIn(HttpFields headers) {
+    boolean isVerifiedIn(HttpFields headers) {
         String sent = headers.get(HEADER);
         // MessageDigest.isEqual takes the same time wherever the two differ.
         return sent != null

@@ -83,17 +83,17 @@ public final class InFlightRequests {
     public void sweep() {
         long now = System.nanoTime();
         for (Exchange exchange : exchanges) {
-            expireIfOver(exchange, now);
+            expireIfTimedOut(exchange, now);
         }
         for (Exchange exchange : parked) {
             // Waiting has no limit here, but sending the body and taking the answer have.
-            if (exchange.isAnswered() || exchange.isReadingBody()) {
-                expireIfOver(exchange, now);
+            if (exchange.hasResponded() || exchange.isReadingBody()) {
+                expireIfTimedOut(exchange, now);
             }
         }
     }
 
-    private void expireIfOver(Exchange exchange, long now) {
+    private void expireIfTimedOut(Exchange exchange, long now) {
         Duration limit = limit(exchange.route());
         if (now - exchange.startNanos() > limit.toNanos()) {
             exchange.expire(limit);

@@ -25,9 +25,9 @@ import org.eclipse.jetty.io.ssl.SslHandshakeListener;
  * one lookup. Safe for any thread.
  */
 public final class InsecureClientLog implements SslHandshakeListener {
-    static final int KINDS_MAX = 100;
+    static final int ENTRIES_MAX = 100;
     /** Longer than {@code raftkvctl access close} waits for quiet. */
-    static final Duration KEPT = Duration.ofHours(48);
+    static final Duration RETENTION = Duration.ofHours(48);
 
     private static final int AGENTS_MAX = 100;
     private static final int TEXT_CHARS_MAX = 64;
@@ -36,11 +36,11 @@ public final class InsecureClientLog implements SslHandshakeListener {
     private static final List<SecurityGap> BOTH = List.of(SecurityGap.TLS, SecurityGap.CREDENTIALS);
     private static final List<SecurityGap> HANDSHAKE = List.of(SecurityGap.HANDSHAKE);
 
-    private final boolean watching;
-    private final boolean tlsComes;
+    private final boolean enabled;
+    private final boolean tlsMigrating;
     private final LongSupplier nanoClock;
     private final long startNanos;
-    private final Map<ClientKey, RequestCounter> kinds = new ConcurrentHashMap<>();
+    private final Map<ClientKey, RequestCounter> counters = new ConcurrentHashMap<>();
     /** Where hellos came from. */
     private final Set<InetAddress> agents = ConcurrentHashMap.newKeySet();
 
@@ -65,17 +65,17 @@ public final class InsecureClientLog implements SslHandshakeListener {
     }
 
     public InsecureClientLog(AgentConfig config, LongSupplier nanoClock) {
-        this.tlsComes = config.tls().isChangingOver();
-        this.watching = tlsComes
-                || config.raft().tls().isChangingOver()
+        this.tlsMigrating = config.tls().isMigrating();
+        this.enabled = tlsMigrating
+                || config.raft().tls().isMigrating()
                 || config.auth().anonymousAdmin();
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
     }
 
     /** Access control has let this request pass. */
-    void admitted(Exchange exchange) {
-        if (!watching) {
+    void onAdmitted(Exchange exchange) {
+        if (!enabled) {
             return;
         }
         InetAddress address = addressOf(exchange.connection().getRemoteSocketAddress());
@@ -85,83 +85,84 @@ public final class InsecureClientLog implements SslHandshakeListener {
             }
             return;
         }
-        boolean plain = tlsComes && !exchange.connection().isEncrypted();
+        boolean plain = tlsMigrating && !exchange.connection().isEncrypted();
         Caller caller = exchange.caller();
         boolean anonymous = caller.kind() == CallerKind.TOLERATED;
-        if (!(plain || anonymous) || ForwardingMark.isIn(exchange.request().getHeaders())) {
+        if (!(plain || anonymous)
+                || ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
             return;
         }
         boolean named = caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT;
-        note(new ClientKey(
+        record(new ClientKey(
                 address,
                 plain && anonymous ? BOTH : plain ? TLS : CREDENTIALS,
                 exchange.method(),
                 exchange.route().template(),
                 program(exchange.header(HttpHeader.USER_AGENT)),
-                named ? cut(caller.name(), caller.name().length()) : null,
+                named ? truncate(caller.name(), caller.name().length()) : null,
                 false));
     }
 
     @Override
     public void handshakeFailed(Event event, Throwable failure) {
-        if (watching) {
+        if (enabled) {
             InetAddress address = addressOf(event.getEndPoint().getRemoteSocketAddress());
             boolean hungUp = ClientSocket.of(event.getEndPoint()).isInputShutdown();
-            note(new ClientKey(address, HANDSHAKE, null, null, null, null, hungUp));
+            record(new ClientKey(address, HANDSHAKE, null, null, null, null, hungUp));
         }
     }
 
-    private void note(ClientKey kind) {
-        if (kind.address() == null) {
+    private void record(ClientKey key) {
+        if (key.address() == null) {
             return;
         }
-        RequestCounter known = kinds.get(kind);
-        if (known == null) {
-            noteNew(kind);
+        RequestCounter existing = counters.get(key);
+        if (existing == null) {
+            recordNew(key);
         } else {
-            known.add(nanoClock.getAsLong());
+            existing.add(nanoClock.getAsLong());
         }
     }
 
-    private synchronized void noteNew(ClientKey kind) {
+    private synchronized void recordNew(ClientKey key) {
         long now = nanoClock.getAsLong();
         RequestCounter first = new RequestCounter();
         first.add(now);
-        RequestCounter known = kinds.putIfAbsent(kind, first);
-        if (known != null) {
-            known.add(now);
-        } else if (kinds.size() > KINDS_MAX) {
-            kinds.entrySet().stream()
+        RequestCounter existing = counters.putIfAbsent(key, first);
+        if (existing != null) {
+            existing.add(now);
+        } else if (counters.size() > ENTRIES_MAX) {
+            counters.entrySet().stream()
                     .max(Comparator.comparingLong(entry -> now - entry.getValue().lastNanos))
-                    .ifPresent(oldest -> kinds.remove(oldest.getKey()));
+                    .ifPresent(oldest -> counters.remove(oldest.getKey()));
         }
     }
 
     /** The latest first. An agent hangs up in a handshake whenever it is stopped at that moment, which says nothing. */
     public synchronized List<InsecureRequestSummary> list() {
         long now = nanoClock.getAsLong();
-        kinds.values().removeIf(tally -> now - tally.lastNanos > KEPT.toNanos());
-        return kinds.entrySet().stream()
+        counters.values().removeIf(counter -> now - counter.lastNanos > RETENTION.toNanos());
+        return counters.entrySet().stream()
                 .filter(entry -> !(entry.getKey().hungUp()
                         && agents.contains(entry.getKey().address())))
-                .map(entry -> described(entry.getKey(), entry.getValue(), now))
+                .map(entry -> describe(entry.getKey(), entry.getValue(), now))
                 .sorted(Comparator.comparingLong(InsecureRequestSummary::agoMs))
                 .toList();
     }
 
-    public long watchedMillis() {
-        return watching ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - startNanos)) : 0;
+    public long observedMillis() {
+        return enabled ? Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - startNanos)) : 0;
     }
 
-    private static InsecureRequestSummary described(ClientKey kind, RequestCounter tally, long nowNanos) {
+    private static InsecureRequestSummary describe(ClientKey key, RequestCounter counter, long nowNanos) {
         return new InsecureRequestSummary(
-                kind.address().getHostAddress(),
-                kind.lacks(),
-                kind.method() == null ? null : kind.method() + " " + kind.template(),
-                printable(kind.program()),
-                printable(kind.token()),
-                tally.count.sum(),
-                Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - tally.lastNanos)));
+                key.address().getHostAddress(),
+                key.lacks(),
+                key.method() == null ? null : key.method() + " " + key.template(),
+                printable(key.program()),
+                printable(key.token()),
+                counter.count.sum(),
+                Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - counter.lastNanos)));
     }
 
     /** The first product of the header, such as {@code curl/8.5.0} (RFC 9110, section 10.1.5). */
@@ -170,10 +171,10 @@ public final class InsecureClientLog implements SslHandshakeListener {
             return null;
         }
         int blank = userAgent.indexOf(' ');
-        return cut(userAgent, blank < 0 ? userAgent.length() : blank);
+        return truncate(userAgent, blank < 0 ? userAgent.length() : blank);
     }
 
-    private static String cut(String text, int end) {
+    private static String truncate(String text, int end) {
         return text.substring(0, Math.min(end, TEXT_CHARS_MAX));
     }
 

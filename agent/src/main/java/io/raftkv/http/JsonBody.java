@@ -86,39 +86,40 @@ final class JsonBody {
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.toList());
-            return "unknown field '" + shortened(unknown.getPropertyName()) + "' at " + place(unknown) + ": "
-                    + NameSuggester.advice(unknown.getPropertyName(), known);
+            return "unknown field '" + truncate(unknown.getPropertyName()) + "' at " + location(unknown) + ": "
+                    + NameSuggester.hint(unknown.getPropertyName(), known);
         }
         if (failure instanceof JsonMappingException wrapped
-                && wrapped.getCause() instanceof JsonProcessingException inside) {
-            return explain(inside);
+                && wrapped.getCause() instanceof JsonProcessingException cause) {
+            return explain(cause);
         }
         if (failure instanceof JsonMappingException mapping
                 && !mapping.getPath().isEmpty()) {
             String path = mapping.getPath().stream()
                     .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : step.getFieldName())
                     .collect(Collectors.joining("."));
-            boolean text = mapping instanceof MismatchedInputException wrong && wrong.getTargetType() == String.class;
+            boolean text =
+                    mapping instanceof MismatchedInputException mismatch && mismatch.getTargetType() == String.class;
             return "field '" + path + "' has the wrong type"
                     + (text ? ": it must be a string, in quotation marks" : "");
         }
         if (failure instanceof JsonParseException parse) {
-            boolean twice = parse.getOriginalMessage().startsWith("Duplicate field");
-            return (twice ? "a field is given twice, at " : "invalid JSON at ") + place(parse);
+            boolean duplicate = parse.getOriginalMessage().startsWith("Duplicate field");
+            return (duplicate ? "a field is given twice, at " : "invalid JSON at ") + location(parse);
         }
         if (failure instanceof CharacterCodingException) {
             return "it is not UTF-8";
         }
         return failure instanceof JsonProcessingException processing
-                ? "unexpected content at " + place(processing)
+                ? "unexpected content at " + location(processing)
                 : "it is empty";
     }
 
-    private static String shortened(String name) {
+    private static String truncate(String name) {
         return name.length() > NAME_LENGTH_MAX ? name.substring(0, NAME_LENGTH_MAX) + "..." : name;
     }
 
-    private static String place(JsonProcessingException failure) {
+    private static String location(JsonProcessingException failure) {
         return failure.getLocation() == null
                 ? "its start"
                 : "line " + failure.getLocation().getLineNr() + ", column "

@@ -16,7 +16,7 @@ import org.eclipse.jetty.util.Callback;
  */
 public final class JsonErrorHandler implements Request.Handler {
     private final ServerContext context;
-    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+    private final RequestIdGenerator requestIdGenerator = new RequestIdGenerator();
 
     public JsonErrorHandler(ServerContext context) {
         this.context = context;
@@ -25,11 +25,11 @@ public final class JsonErrorHandler implements Request.Handler {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         int status = response.getStatus();
-        if (request.getAttribute(ErrorHandler.ERROR_EXCEPTION) instanceof HttpException refused) {
-            status = refused.getCode();
+        if (request.getAttribute(ErrorHandler.ERROR_EXCEPTION) instanceof HttpException httpException) {
+            status = httpException.getCode();
         }
         ErrorCode code = code(status);
-        String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+        String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
         byte[] content = ErrorBody.of(new ApiError(message(code, status), code.name(), requestId, null));
         response.setStatus(code.httpStatus());
         response.getHeaders().put(Exchange.JSON);

@@ -36,22 +36,22 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 public final class LeaderClient implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     private static final int QUEUED_MAX = 4096;
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     /**
      * Well below the leader's own limit, which is 20 seconds in versions 1.0 and 1.1: a request sent into a closing
      * connection has an unknown outcome.
      */
-    static final Duration CONNECTION_KEPT = Duration.ofSeconds(10);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Reported by {@link javax.net.ssl.SSLEngine#getSession} until the first handshake is complete. */
     private static final String NO_CIPHER_SUITE = "SSL_NULL_WITH_NULL_NULL";
 
-    private static final List<HttpHeader> PASSED_ON =
+    private static final List<HttpHeader> FORWARDED_HEADERS =
             List.of(HttpHeader.AUTHORIZATION, HttpHeader.IF_MATCH, HttpHeader.IF_NONE_MATCH);
-    private static final List<String> NAMES_PASSED_ON =
+    private static final List<String> FORWARDED_HEADER_NAMES =
             List.of(ApiHeaders.LEASE, AgentAuditLog.OPERATION, AgentAuditLog.OPERATOR);
-    private static final List<HttpHeader> PASSED_BACK =
+    private static final List<HttpHeader> RELAYED_RESPONSE_HEADERS =
             List.of(HttpHeader.ETAG, HttpHeader.RETRY_AFTER, HttpHeader.WWW_AUTHENTICATE, HttpHeader.ALLOW);
 
     private final HttpClient client;
@@ -91,7 +91,7 @@ public final class LeaderClient implements AutoCloseable {
         client.setConnectTimeout(CONNECT_TIMEOUT.toMillis());
         client.setMaxConnectionsPerDestination(CONNECTIONS_MAX);
         client.setMaxRequestsQueuedPerDestination(QUEUED_MAX);
-        client.setIdleTimeout(CONNECTION_KEPT.toMillis());
+        client.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         client.setFollowRedirects(false);
         client.setHttpCookieStore(new HttpCookieStore.Empty());
         client.setUserAgentField(null);
@@ -105,12 +105,12 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * @param noEffect called if the leader could not be reached, is drained, or is not the leader: then the request certainly had no
+     * @param onNoEffect called if the leader could not be reached, is drained, or is not the leader: then the request certainly had no
      * effect
      */
-    void send(Exchange exchange, String leaderHttp, Runnable noEffect) {
-        String url = calls.toRecorded(leaderHttp);
-        boolean withSecrets = calls.showsSecretsTo(url);
+    void send(Exchange exchange, String leaderHttp, Runnable onNoEffect) {
+        String url = calls.resolveRecordedUrl(leaderHttp);
+        boolean withSecrets = calls.sendsCredentialsTo(url);
         AtomicBoolean begun = new AtomicBoolean();
         AtomicBoolean written = new AtomicBoolean();
         long startNanos = System.nanoTime();
@@ -122,7 +122,7 @@ public final class LeaderClient implements AutoCloseable {
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
                 .headers(headers -> copyHeaders(exchange, withSecrets, headers))
                 .onRequestBegin(beginning -> {
-                    if (exchange.handOver()) {
+                    if (exchange.tryMarkSubmitted()) {
                         begun.set(true);
                     } else {
                         beginning.abort(
@@ -134,17 +134,17 @@ public final class LeaderClient implements AutoCloseable {
             request.body(new BytesRequestContent(contentType(exchange), exchange.body()));
         }
         try {
-            request.send(new BufferingResponseListener(ANSWER_BYTES_MAX) {
+            request.send(new BufferingResponseListener(RESPONSE_BYTES_MAX) {
                 @Override
                 public void onComplete(Result result) {
                     exchange.trace().add(RequestPhase.FORWARD, System.nanoTime() - startNanos);
                     if (result.isSucceeded()) {
-                        passBack(exchange, result, getContent(), noEffect);
+                        relayResponse(exchange, result, getContent(), onNoEffect);
                     } else if (!written.get() && failedInHandshake(result)) {
-                        exchange.takeBack();
-                        noEffect.run();
+                        exchange.unmarkSubmitted();
+                        onNoEffect.run();
                     } else {
-                        failed(exchange, result.getFailure(), begun.get(), noEffect);
+                        handleFailure(exchange, result.getFailure(), begun.get(), onNoEffect);
                     }
                 }
             });
@@ -168,12 +168,12 @@ public final class LeaderClient implements AutoCloseable {
     }
 
     /** Makes or keeps a connection to a member. Nothing comes of a failure. */
-    void greet(String memberHttp) {
-        requestTo(calls.toRecorded(memberHttp))
+    void preconnect(String memberHttp) {
+        requestTo(calls.resolveRecordedUrl(memberHttp))
                 .path("/version")
                 // Or a member that is being closed would list this node among the clients that it is going to refuse.
-                .headers(headers -> headers.put(ForwardingMark.HEADER, ForwardingMark.UNPROVEN))
-                .timeout(CONNECTION_KEPT.toMillis(), TimeUnit.MILLISECONDS)
+                .headers(headers -> headers.put(ForwardingMark.HEADER, ForwardingMark.UNVERIFIED))
+                .timeout(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .send(result -> {});
     }
 
@@ -211,48 +211,48 @@ public final class LeaderClient implements AutoCloseable {
 
     /** @param withSecrets if not, the leader serves anybody, and this node has checked the client's rights */
     private void copyHeaders(Exchange exchange, boolean withSecrets, HttpFields.Mutable headers) {
-        for (HttpHeader header : PASSED_ON) {
+        for (HttpHeader header : FORWARDED_HEADERS) {
             for (String value : exchange.request().getHeaders().getValuesList(header)) {
                 headers.add(header, value);
             }
         }
-        for (String name : NAMES_PASSED_ON) {
+        for (String name : FORWARDED_HEADER_NAMES) {
             String value = exchange.request().getHeaders().get(name);
             if (value != null) {
                 headers.put(name, value);
             }
         }
         headers.put(Exchange.REQUEST_ID, exchange.requestId());
-        headers.put(ForwardingMark.HEADER, withSecrets ? mark.value() : ForwardingMark.UNPROVEN);
+        headers.put(ForwardingMark.HEADER, withSecrets ? mark.value() : ForwardingMark.UNVERIFIED);
         if (!withSecrets) {
             headers.remove(HttpHeader.AUTHORIZATION);
         }
         headers.put(ForwardedBy.HEADER, ForwardedBy.header(exchange));
     }
 
-    private static void passBack(Exchange exchange, Result result, byte[] content, Runnable noEffect) {
+    private static void relayResponse(Exchange exchange, Result result, byte[] content, Runnable onNoEffect) {
         int status = result.getResponse().getStatus();
         HttpFields headers = result.getResponse().getHeaders();
         byte[] body = content == null ? Exchange.EMPTY : content;
-        if (status == ErrorCode.NO_LEADER.httpStatus() && isForTheNextLeader(body)) {
-            exchange.takeBack();
-            noEffect.run();
+        if (status == ErrorCode.NO_LEADER.httpStatus() && isRetryableOnNextLeader(body)) {
+            exchange.unmarkSubmitted();
+            onNoEffect.run();
             return;
         }
-        if (status == ErrorCode.CONDITION_FAILED.httpStatus() && exchange.goesOnWaiting()) {
+        if (status == ErrorCode.CONDITION_FAILED.httpStatus() && exchange.continueWaiting()) {
             return;
         }
-        for (HttpHeader header : PASSED_BACK) {
+        for (HttpHeader header : RELAYED_RESPONSE_HEADERS) {
             HttpField field = headers.getField(header);
             if (field != null) {
                 exchange.responseHeader(field);
             }
         }
-        exchange.answer(status, headers.getField(HttpHeader.CONTENT_TYPE), body);
+        exchange.respond(status, headers.getField(HttpHeader.CONTENT_TYPE), body);
     }
 
     /** A leader that is drained or stops refuses before it proposes, and hands over. */
-    private static boolean isForTheNextLeader(byte[] body) {
+    private static boolean isRetryableOnNextLeader(byte[] body) {
         try {
             JsonNode error = Json.mapper().readTree(body);
             String code = error == null ? "" : error.path("code").asText();
@@ -262,9 +262,9 @@ public final class LeaderClient implements AutoCloseable {
         }
     }
 
-    private static void failed(Exchange exchange, Throwable failure, boolean begun, Runnable noEffect) {
+    private static void handleFailure(Exchange exchange, Throwable failure, boolean begun, Runnable onNoEffect) {
         if (!begun) {
-            noEffect.run();
+            onNoEffect.run();
             return;
         }
         exchange.error(

@@ -28,7 +28,7 @@ public final class LeaderForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
     private static final Duration ELECTION_WAIT_MAX = Duration.ofSeconds(3);
-    private static final Duration BETWEEN_GREETINGS = LeaderClient.CONNECTION_KEPT.dividedBy(2);
+    private static final Duration PRECONNECT_INTERVAL = LeaderClient.IDLE_TIMEOUT.dividedBy(2);
 
     private final ClusterService cluster;
     private final LeaderClient client;
@@ -38,7 +38,7 @@ public final class LeaderForwarder {
     private final Queue<Exchange> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final DelayedPoll nextPoll;
-    private final AtomicLong nextGreetingNanos = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextPreconnectNanos = new AtomicLong(System.nanoTime());
 
     public LeaderForwarder(
             ClusterService cluster,
@@ -55,36 +55,38 @@ public final class LeaderForwarder {
     }
 
     /** Serves an exchange that this node could not serve. */
-    void forward(Exchange exchange, NotLeaderException refusal) {
-        exchange.takeBack();
-        if (ForwardingMark.isIn(exchange.request().getHeaders())) {
+    void forward(Exchange exchange, NotLeaderException notLeader) {
+        exchange.unmarkSubmitted();
+        if (ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
             exchange.error(
                     ErrorCode.NO_LEADER,
                     "no leader: the node that this request was forwarded to is not the leader",
                     null);
             return;
         }
-        if (refusal.leaderHttp().isPresent()) {
-            send(exchange, refusal.leaderHttp().get());
+        if (notLeader.leaderHttp().isPresent()) {
+            send(exchange, notLeader.leaderHttp().get());
         } else {
-            awaitAnother(exchange, LeaderForwarder::isHere);
+            awaitNextLeader(exchange, LeaderForwarder::isLocal);
         }
     }
 
     /** There is a new leader: requests that wait for one go on at once. */
-    public void wake() {
+    public void wakeWaiters() {
         if (waitingCount.get() > 0) {
-            nextPoll.hurry();
+            nextPoll.pollNow();
         }
     }
 
     private void send(Exchange exchange, String leaderHttp) {
         client.send(
-                exchange, leaderHttp, () -> awaitAnother(exchange, leader -> leaderHttp.equals(leader.leaderHttp())));
-        long due = nextGreetingNanos.get();
+                exchange,
+                leaderHttp,
+                () -> awaitNextLeader(exchange, leader -> leaderHttp.equals(leader.leaderHttp())));
+        long due = nextPreconnectNanos.get();
         long now = System.nanoTime();
-        if (now - due >= 0 && nextGreetingNanos.compareAndSet(due, now + BETWEEN_GREETINGS.toNanos())) {
-            timer.execute(() -> greetSuccessors(exchange.context().nodeId()));
+        if (now - due >= 0 && nextPreconnectNanos.compareAndSet(due, now + PRECONNECT_INTERVAL.toNanos())) {
+            timer.execute(() -> preconnectToFollowers(exchange.context().nodeId()));
         }
     }
 
@@ -92,44 +94,44 @@ public final class LeaderForwarder {
      * One of the other followers may be the next leader, and the first connection to it would take a good part of a
      * hand-over, with TLS half as long as an election. So a node that forwards keeps a connection to each of them.
      */
-    private void greetSuccessors(String nodeId) {
+    private void preconnectToFollowers(String nodeId) {
         cluster.nodes().nodes().stream()
                 .filter(member ->
                         member.role().equals("follower") && !member.id().equals(nodeId))
                 .map(NodeView::http)
                 .filter(url -> url != null && !url.isEmpty())
-                .forEach(client::greet);
+                .forEach(client::preconnect);
     }
 
     /** The next leader may have become known while the refusal was on its way, and then no call will wake the request. */
-    private void awaitAnother(Exchange exchange, Predicate<LeaderResponse> hasRefused) {
+    private void awaitNextLeader(Exchange exchange, Predicate<LeaderResponse> hasRejected) {
         await(exchange);
         LeaderResponse leader = cluster.leader();
-        if (isKnown(leader) && !hasRefused.test(leader)) {
-            wake();
+        if (isKnown(leader) && !hasRejected.test(leader)) {
+            wakeWaiters();
         }
     }
 
-    private static boolean isHere(LeaderResponse leader) {
+    private static boolean isLocal(LeaderResponse leader) {
         return leader.state().equals("Leader");
     }
 
     private static boolean isKnown(LeaderResponse leader) {
         String http = leader.leaderHttp();
-        return isHere(leader) || !leader.leader().isEmpty() && http != null && !http.isEmpty();
+        return isLocal(leader) || !leader.leader().isEmpty() && http != null && !http.isEmpty();
     }
 
     private void await(Exchange exchange) {
-        if (exchange.isAnswered()) {
+        if (exchange.hasResponded()) {
             return;
         }
         if (waitedTooLong(exchange) || waitingCount.get() >= WAITING_MAX) {
-            refuse(exchange);
+            reject(exchange);
             return;
         }
         waitingCount.incrementAndGet();
         waiting.add(exchange);
-        nextPoll.ask();
+        nextPoll.schedule();
     }
 
     private boolean waitedTooLong(Exchange exchange) {
@@ -148,15 +150,15 @@ public final class LeaderForwarder {
             waitingCount.decrementAndGet();
             if (!isKnown(leader)) {
                 await(exchange);
-            } else if (isHere(leader)) {
-                serveHere(exchange);
+            } else if (isLocal(leader)) {
+                serveLocally(exchange);
             } else {
                 send(exchange, leader.leaderHttp());
             }
         }
     }
 
-    private void serveHere(Exchange exchange) {
+    private void serveLocally(Exchange exchange) {
         try {
             pool.execute(() -> {
                 try {
@@ -170,7 +172,7 @@ public final class LeaderForwarder {
         }
     }
 
-    private void refuse(Exchange exchange) {
+    private void reject(Exchange exchange) {
         LOG.debug("request rejected, no leader request_id={}", exchange.requestId());
         exchange.error(ErrorCode.NO_LEADER, "no leader: nothing was written", null);
     }

@@ -27,34 +27,34 @@ public final class OriginCheck {
     /** Chrome and its relatives call themselves AppleWebKit too, and have kept the version 537 ever since they parted. */
     private static final Pattern WEBKIT = Pattern.compile("AppleWebKit/(?!537\\.)");
 
-    private final List<String> names;
-    private final Supplier<Stream<String>> ownUrls;
+    private final List<String> allowedHosts;
+    private final Supplier<Stream<String>> memberUrls;
 
     /**
-     * @param names {@code server.names}, in small letters; empty to take any
-     * @param ownUrls of the nodes of this cluster
+     * @param allowedHosts {@code server.names}, in small letters; empty to take any
+     * @param memberUrls of the nodes of this cluster
      */
-    public OriginCheck(List<String> names, Supplier<Stream<String>> ownUrls) {
-        this.names = List.copyOf(names);
-        this.ownUrls = ownUrls;
+    public OriginCheck(List<String> allowedHosts, Supplier<Stream<String>> memberUrls) {
+        this.allowedHosts = List.copyOf(allowedHosts);
+        this.memberUrls = memberUrls;
     }
 
     /** @throws ApiException FORBIDDEN */
     void check(String method, HttpFields headers) {
-        if (method.equals("POST") && isForeign(headers) && !isJson(headers)) {
+        if (method.equals("POST") && isCrossOrigin(headers) && !isJson(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "cross-site request rejected. If the web page is yours, send Content-Type: application/json");
         }
-        if (method.equals("POST") && isForeign(headers) && mayNotHaveAsked(headers)) {
+        if (method.equals("POST") && isCrossOrigin(headers) && mayHaveSkippedPreflight(headers)) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "cross-site request rejected. If the web page is yours and is behind a proxy,"
                             + " configure the proxy to forward the Host header; in nginx: proxy_set_header Host"
                             + " $http_host");
         }
-        String host = names.isEmpty() ? null : headers.get(HttpHeader.HOST);
-        if (host != null && !isOwn(hostOf(host))) {
+        String host = allowedHosts.isEmpty() ? null : headers.get(HttpHeader.HOST);
+        if (host != null && !isAllowedHost(hostOf(host))) {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "the name in the request's Host header is not allowed. If it is a valid name for"
@@ -62,7 +62,7 @@ public final class OriginCheck {
         }
     }
 
-    private static boolean isForeign(HttpFields headers) {
+    private static boolean isCrossOrigin(HttpFields headers) {
         String origin = headers.get(HttpHeader.ORIGIN);
         return origin != null && !authorityOf(origin).equalsIgnoreCase(headers.get(HttpHeader.HOST));
     }
@@ -77,21 +77,22 @@ public final class OriginCheck {
      * In the mode {@code no-cors}, WebKit sends a blob with any type without asking. Browsers tell the mode only to loopback and
      * over https; elsewhere, only the name of the browser is left, which no page can change in that mode.
      */
-    private static boolean mayNotHaveAsked(HttpFields headers) {
+    private static boolean mayHaveSkippedPreflight(HttpFields headers) {
         String mode = headers.get("Sec-Fetch-Mode");
-        String browser = headers.get(HttpHeader.USER_AGENT);
+        String userAgent = headers.get(HttpHeader.USER_AGENT);
         return mode != null
                 ? mode.equals("no-cors")
-                : browser != null && WEBKIT.matcher(browser).find();
+                : userAgent != null && WEBKIT.matcher(userAgent).find();
     }
 
-    private boolean isOwn(String host) {
-        if (names.contains(host)) {
+    private boolean isAllowedHost(String host) {
+        if (allowedHosts.contains(host)) {
             return true;
         }
-        return names.contains(AUTO)
+        return allowedHosts.contains(AUTO)
                 && (LOCAL_NAME.matcher(host).matches()
-                        || ownUrls.get()
+                        || memberUrls
+                                .get()
                                 .anyMatch(url -> hostOf(authorityOf(url)).equals(host)));
     }
 

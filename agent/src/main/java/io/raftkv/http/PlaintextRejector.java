@@ -20,7 +20,7 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
     private static final Duration LINGER = Duration.ofSeconds(2);
 
     private static final int DISCARD_BYTES = 8192;
-    private static final byte[] ANSWER = answer();
+    private static final byte[] RESPONSE = buildResponse();
 
     private final Scheduler scheduler;
     private final ByteBuffer discarded = BufferUtil.allocate(DISCARD_BYTES);
@@ -30,9 +30,9 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
         this.scheduler = connector.getScheduler();
     }
 
-    private static byte[] answer() {
+    private static byte[] buildResponse() {
         String body = new String(
-                ErrorBody.of(new ApiError(ApiError.SPEAKS_HTTPS, ErrorCode.BAD_REQUEST.name(), "none", null)),
+                ErrorBody.of(new ApiError(ApiError.HTTPS_REQUIRED, ErrorCode.BAD_REQUEST.name(), "none", null)),
                 StandardCharsets.UTF_8);
         return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
                         + "\r\nConnection: close\r\n\r\n" + body)
@@ -40,8 +40,8 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
     }
 
     @Override
-    public void onUpgradeTo(ByteBuffer beginning) {
-        BufferUtil.clear(beginning);
+    public void onUpgradeTo(ByteBuffer initialBytes) {
+        BufferUtil.clear(initialBytes);
     }
 
     @Override
@@ -53,7 +53,7 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
             client.shutdownOutput();
             fillInterested();
         };
-        client.write(Callback.from(written, client::close), ByteBuffer.wrap(ANSWER));
+        client.write(Callback.from(written, client::close), ByteBuffer.wrap(RESPONSE));
     }
 
     @Override
@@ -65,7 +65,7 @@ final class PlaintextRejector extends AbstractConnection implements Connection.U
             } else {
                 fillInterested();
             }
-        } catch (IOException gone) {
+        } catch (IOException disconnected) {
             close();
         }
     }

@@ -27,33 +27,33 @@ import java.util.stream.Stream;
 
 /** The certificates of both ports: keeps them up to date, and tells operators about them. */
 public final class PortCertificates implements AutoCloseable {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Optional<JettyTls> http;
-    private final Optional<CertificateReloader> members;
-    private final List<CertificateReloader> all;
+    private final Optional<CertificateReloader> raft;
+    private final List<CertificateReloader> reloaders;
     /** Of its own, because a file system may hang. There is none without TLS. */
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("certificates"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("certificates"));
 
-    private PortCertificates(Optional<JettyTls> http, Optional<CertificateReloader> members) {
+    private PortCertificates(Optional<JettyTls> http, Optional<CertificateReloader> raft) {
         this.http = http;
-        this.members = members;
-        this.all = Stream.concat(http.map(JettyTls::files).stream(), members.stream())
-                .toList();
+        this.raft = raft;
+        this.reloaders =
+                Stream.concat(http.map(JettyTls::files).stream(), raft.stream()).toList();
     }
 
     /** @throws IOException if the files of a port cannot be used */
     public static PortCertificates watch(AgentConfig config) throws IOException {
-        PortCertificates ports = new PortCertificates(JettyTls.of(config), ofMembers(config));
-        long millis = LOOK_EVERY.toMillis();
-        for (CertificateReloader port : ports.all) {
-            ports.thread.scheduleWithFixedDelay(port::look, millis, millis, TimeUnit.MILLISECONDS);
+        PortCertificates ports = new PortCertificates(JettyTls.of(config), forRaftPort(config));
+        long millis = POLL_INTERVAL.toMillis();
+        for (CertificateReloader port : ports.reloaders) {
+            ports.thread.scheduleWithFixedDelay(port::reloadIfChanged, millis, millis, TimeUnit.MILLISECONDS);
         }
         return ports;
     }
 
-    private static Optional<CertificateReloader> ofMembers(AgentConfig config) throws IOException {
+    private static Optional<CertificateReloader> forRaftPort(AgentConfig config) throws IOException {
         Optional<PortTlsFiles> files = TlsPorts.raft(config);
         return files.isPresent() ? Optional.of(new CertificateReloader(files.get())) : Optional.empty();
     }
@@ -63,13 +63,13 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     /** For the Raft port. */
-    public Optional<CertificateReloader> members() {
-        return members;
+    public Optional<CertificateReloader> raft() {
+        return raft;
     }
 
     /** For {@code /health}. Ports that share their files have one problem. */
     public List<HealthProblem> problems() {
-        return all.stream()
+        return reloaders.stream()
                 .flatMap(port -> port.problem().stream())
                 .distinct()
                 .map(reason -> new HealthProblem(
@@ -81,8 +81,10 @@ public final class PortCertificates implements AutoCloseable {
 
     /** One series for each file. If only one of its ports has taken a new certificate, the earlier end counts. */
     public void register(Metrics metrics) {
-        for (Path file :
-                all.stream().map(port -> port.files().certificate()).distinct().toList()) {
+        for (Path file : reloaders.stream()
+                .map(port -> port.files().certificate())
+                .distinct()
+                .toList()) {
             metrics.gauge(
                     MetricsCatalog.TLS_NOT_AFTER,
                     () -> firstToExpire(file).getNotAfter().toInstant().getEpochSecond(),
@@ -95,7 +97,7 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     private X509Certificate firstToExpire(Path file) {
-        return all.stream()
+        return reloaders.stream()
                 .filter(port -> port.files().certificate().equals(file))
                 .map(port -> port.current().firstToExpire())
                 .min(CertificateChain.BY_EXPIRY)
@@ -103,7 +105,7 @@ public final class PortCertificates implements AutoCloseable {
     }
 
     public List<CertificateInUse> inUse() {
-        return all.stream().map(PortCertificates::inUse).toList();
+        return reloaders.stream().map(PortCertificates::inUse).toList();
     }
 
     private static CertificateInUse inUse(CertificateReloader port) {

@@ -21,13 +21,13 @@ public final class QueryParameters {
     static final String WAIT = "wait";
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
-    private static final String NO_PATIENCE =
+    private static final String INVALID_WAIT_MESSAGE =
             "query parameter 'wait' must be a duration of at most 10m, such as 500ms or 30s";
 
     private final Map<String, Bytes> values = new HashMap<>();
 
-    /** @param known every parameter that the route takes */
-    QueryParameters(String query, List<String> known) {
+    /** @param allowed every parameter that the route takes */
+    QueryParameters(String query, List<String> allowed) {
         if (query == null || query.isEmpty()) {
             return;
         }
@@ -35,13 +35,13 @@ public final class QueryParameters {
             int ampersand = query.indexOf('&', start);
             int end = ampersand < 0 ? query.length() : ampersand;
             if (end > start) {
-                add(query, start, end, known);
+                add(query, start, end, allowed);
             }
             start = end + 1;
         }
     }
 
-    private void add(String query, int start, int end, List<String> known) {
+    private void add(String query, int start, int end, List<String> allowed) {
         int equals = query.indexOf('=', start);
         int nameEnd = equals < 0 || equals > end ? end : equals;
         String name;
@@ -50,14 +50,14 @@ public final class QueryParameters {
             name = PercentEncoding.decode(query, start, nameEnd, true).toUtf8();
             value = nameEnd == end ? Bytes.EMPTY : PercentEncoding.decode(query, nameEnd + 1, end, true);
         } catch (IllegalArgumentException e) {
-            throw bad("query parameter " + quoted(query.substring(start, nameEnd)) + ": " + e.getMessage());
+            throw badRequest("query parameter " + quoted(query.substring(start, nameEnd)) + ": " + e.getMessage());
         }
-        if (!known.contains(name)) {
-            throw bad("unknown query parameter " + quoted(name) + ": "
-                    + (known.isEmpty() ? "this route accepts none" : NameSuggester.advice(name, known)));
+        if (!allowed.contains(name)) {
+            throw badRequest("unknown query parameter " + quoted(name) + ": "
+                    + (allowed.isEmpty() ? "this route accepts none" : NameSuggester.hint(name, allowed)));
         }
         if (values.putIfAbsent(name, value) != null) {
-            throw bad("query parameter " + quoted(name) + " is given twice");
+            throw badRequest("query parameter " + quoted(name) + " is given twice");
         }
     }
 
@@ -69,12 +69,12 @@ public final class QueryParameters {
         return bytes(name).map(Bytes::toUtf8);
     }
 
-    public Instant time(String name, Instant otherwise) {
+    public Instant time(String name, Instant fallback) {
         try {
             // In a query, the + of an offset arrives as a space.
-            return text(name).map(text -> Instant.parse(text.replace(' ', '+'))).orElse(otherwise);
+            return text(name).map(text -> Instant.parse(text.replace(' ', '+'))).orElse(fallback);
         } catch (DateTimeParseException e) {
-            throw bad("query parameter " + quoted(name) + " must be a time such as 2026-01-02T03:04:05Z");
+            throw badRequest("query parameter " + quoted(name) + " must be a time such as 2026-01-02T03:04:05Z");
         }
     }
 
@@ -83,7 +83,7 @@ public final class QueryParameters {
                 .map(text -> switch (text.toLowerCase(Locale.ROOT)) {
                     case "true", "1" -> true;
                     case "false", "0" -> false;
-                    default -> throw bad("query parameter " + quoted(name) + " must be true or false");
+                    default -> throw badRequest("query parameter " + quoted(name) + " must be true or false");
                 })
                 .orElse(false);
     }
@@ -100,14 +100,14 @@ public final class QueryParameters {
                 return value;
             }
         }
-        throw bad("query parameter " + quoted(name) + " must be a number from " + min + " to " + max);
+        throw badRequest("query parameter " + quoted(name) + " must be a number from " + min + " to " + max);
     }
 
     /** A number of up to eighteen digits. */
-    public Optional<Long> count(String name) {
+    public Optional<Long> nonNegativeLong(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("[0-9]{1,18}")) {
-            throw bad("query parameter " + quoted(name) + " must be a number of at most 18 digits");
+            throw badRequest("query parameter " + quoted(name) + " must be a number of at most 18 digits");
         }
         return text.map(Long::parseLong);
     }
@@ -130,25 +130,25 @@ public final class QueryParameters {
                     && PercentEncoding.decode(parameter, 0, equals, true)
                             .toUtf8()
                             .equals(WAIT);
-        } catch (IllegalArgumentException refusedLater) {
+        } catch (IllegalArgumentException rejectedLater) {
             return false;
         }
     }
 
     /** For how long the client wants to wait for a change. */
-    public Optional<Duration> patience() {
+    public Optional<Duration> waitTimeout() {
         try {
-            Optional<Duration> patience = text(WAIT).map(ValueParsers::duration);
-            if (patience.isPresent() && patience.get().compareTo(WAIT_MAX) > 0) {
-                throw bad(NO_PATIENCE);
+            Optional<Duration> waitTimeout = text(WAIT).map(ValueParsers::duration);
+            if (waitTimeout.isPresent() && waitTimeout.get().compareTo(WAIT_MAX) > 0) {
+                throw badRequest(INVALID_WAIT_MESSAGE);
             }
-            return patience;
+            return waitTimeout;
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw bad(NO_PATIENCE);
+            throw badRequest(INVALID_WAIT_MESSAGE);
         }
     }
 
-    public static ApiException bad(String message) {
+    public static ApiException badRequest(String message) {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
     }
 

@@ -51,7 +51,7 @@ public final class RawTargetConnection extends HttpConnection {
      * From its second request on, Jetty keeps 100 KiB for a connection to recognise its headers. Only as many connections
      * as {@code limits.max_connections} allows can have that. Not to be called while a request is being parsed.
      */
-    void rememberNoHeaders() {
+    void disableHeaderCache() {
         getParser().setHeaderCacheSize(0);
     }
 
@@ -68,12 +68,12 @@ public final class RawTargetConnection extends HttpConnection {
     boolean isInHeadersLongerThan(Duration limit, long nowNanos) {
         HttpParser parser = getParser();
         // First, because the request may end while we look. Between requests it is 0, which is no time long ago.
-        long begunNanos = parser.getBeginNanoTime();
-        return begunNanos != 0
-                && nowNanos - begunNanos > limit.toNanos()
+        long startNanos = parser.getBeginNanoTime();
+        return startNanos != 0
+                && nowNanos - startNanos > limit.toNanos()
                 && !parser.isStart()
                 && parser.inHeaderState()
-                && parser.getBeginNanoTime() == begunNanos;
+                && parser.getBeginNanoTime() == startNanos;
     }
 
     @Override

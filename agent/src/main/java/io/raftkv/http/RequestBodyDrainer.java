@@ -17,13 +17,13 @@ final class RequestBodyDrainer implements Runnable, Invocable {
     private static final long BYTES_MAX = 64L << 20;
 
     private final Request request;
-    private final Consumer<Throwable> done;
+    private final Consumer<Throwable> onDone;
     private final AtomicBoolean finished = new AtomicBoolean();
-    private long dropped;
+    private long discardedBytes;
 
-    RequestBodyDrainer(Request request, Consumer<Throwable> done) {
+    RequestBodyDrainer(Request request, Consumer<Throwable> onDone) {
         this.request = request;
-        this.done = done;
+        this.onDone = onDone;
     }
 
     /** A client that expects 100 (Continue) has not sent the body and will not, so there is nothing to wait for. */
@@ -46,10 +46,10 @@ final class RequestBodyDrainer implements Runnable, Invocable {
                 finish(chunk.getFailure());
                 return;
             }
-            dropped += chunk.remaining();
+            discardedBytes += chunk.remaining();
             boolean last = chunk.isLast();
             chunk.release();
-            if (last || dropped > BYTES_MAX) {
+            if (last || discardedBytes > BYTES_MAX) {
                 // Jetty closes a connection if its request was not read to the end.
                 finish(null);
                 return;
@@ -57,13 +57,13 @@ final class RequestBodyDrainer implements Runnable, Invocable {
         }
     }
 
-    void giveUp() {
+    void abort() {
         finish(new TimeoutException("the client kept sending the body after the response was sent"));
     }
 
     private void finish(Throwable failure) {
         if (finished.compareAndSet(false, true)) {
-            done.accept(failure);
+            onDone.accept(failure);
         }
     }
 

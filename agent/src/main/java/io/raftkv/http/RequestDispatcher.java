@@ -18,44 +18,44 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
     private final ServerContext context;
     private final RouteTable table;
     private final AccessControl access;
-    private final InsecureClientLog unprotected;
+    private final InsecureClientLog insecureClients;
     private final AdmissionControl admission;
-    private final BodySizeLimit ofBody;
-    private final BodySizeLimit ofWaitingBody;
-    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+    private final BodySizeLimit bodyLimit;
+    private final BodySizeLimit waitingBodyLimit;
+    private final RequestIdGenerator requestIdGenerator = new RequestIdGenerator();
 
     public RequestDispatcher(
             ServerContext context,
             RouteTable table,
             AccessControl access,
-            InsecureClientLog unprotected,
+            InsecureClientLog insecureClients,
             AdmissionControl admission,
             long bodySizeBytesMax) {
         this.context = context;
         this.table = table;
         this.access = access;
-        this.unprotected = unprotected;
+        this.insecureClients = insecureClients;
         this.admission = admission;
-        this.ofBody = new BodySizeLimit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
-        this.ofWaitingBody = bodySizeBytesMax < SessionApi.WAITING_VALUE_BYTES_MAX
-                ? ofBody
+        this.bodyLimit = new BodySizeLimit(bodySizeBytesMax, "limits.max_request_size and limits.memory allow");
+        this.waitingBodyLimit = bodySizeBytesMax < SessionApi.WAITING_VALUE_BYTES_MAX
+                ? bodyLimit
                 : new BodySizeLimit(SessionApi.WAITING_VALUE_BYTES_MAX, "a request with 'wait' may have");
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+        String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
         Exchange exchange = new Exchange(context, request, response, callback, requestId);
-        context.observer().started(exchange);
+        context.recorder().onStarted(exchange);
         // While a request is being served its own time limit holds: a large snapshot takes longer than idleness may.
         request.addIdleTimeoutListener(idle -> false);
         try {
             dispatch(exchange);
         } catch (ApiException e) {
-            context.observer().rejected(e.code());
+            context.recorder().onRejected(e.code());
             exchange.fail(e);
         } catch (AuthException e) {
-            context.observer().unauthorized(exchange, e.failure());
+            context.recorder().onUnauthorized(exchange, e.failure());
             exchange.error(
                     e.failure().unauthenticated() ? ErrorCode.UNAUTHENTICATED : ErrorCode.FORBIDDEN,
                     e.getMessage(),
@@ -77,20 +77,20 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking {
             admission.check(exchange);
         }
         access.check(exchange, route);
-        unprotected.admitted(exchange);
+        insecureClients.onAdmitted(exchange);
         if (route.work() != EndpointExecution.PROBE) {
             admission.checkCapacity(exchange);
             exchange.parameters(new QueryParameters(exchange.target().query(), route.parameters()));
         }
         if (route.body()) {
-            exchange.readBody(exchange.isParked() ? ofWaitingBody : ofBody, () -> serve(exchange));
+            exchange.readBody(exchange.isParked() ? waitingBodyLimit : bodyLimit, () -> serve(exchange));
         } else {
             serve(exchange);
         }
     }
 
     private Route route(Exchange exchange) {
-        Map<String, Route> methods = table.at(exchange.target().path());
+        Map<String, Route> methods = table.routesFor(exchange.target().path());
         if (methods == null) {
             exchange.error(
                     ErrorCode.UNKNOWN_PATH,

@@ -15,11 +15,11 @@ public final class RequestIdGenerator {
     private final AtomicLong next = new AtomicLong(1);
 
     /** The id that the client sent, or a new one when it sent none or one that could break a log line. */
-    public String of(String sent) {
-        return sent != null && isHarmless(sent) ? sent : prefix + Long.toHexString(next.getAndIncrement());
+    public String resolve(String sent) {
+        return sent != null && isSafeToLog(sent) ? sent : prefix + Long.toHexString(next.getAndIncrement());
     }
 
-    private static boolean isHarmless(String id) {
+    private static boolean isSafeToLog(String id) {
         if (id.isEmpty() || id.length() > LENGTH_MAX) {
             return false;
         }

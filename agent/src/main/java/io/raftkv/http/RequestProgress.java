@@ -13,7 +13,7 @@ final class RequestProgress {
         return stage.get();
     }
 
-    boolean isAnswered() {
+    boolean hasResponded() {
         return stage.get() == RequestStage.ANSWERED;
     }
 
@@ -22,23 +22,23 @@ final class RequestProgress {
      *
      * @return false if it was already answered, perhaps with "no effect": then it must not take effect
      */
-    boolean handOver() {
+    boolean tryMarkSubmitted() {
         return stage.compareAndSet(RequestStage.OPEN, RequestStage.HANDED_OVER)
                 || stage.get() == RequestStage.HANDED_OVER;
     }
 
     /** Nothing was proposed after all. */
-    void takeBack() {
+    void unmarkSubmitted() {
         stage.compareAndSet(RequestStage.HANDED_OVER, RequestStage.OPEN);
     }
 
     /** Whether the caller is the one to answer, however far the request has got. */
-    boolean claimAnswer() {
+    boolean claimResponse() {
         return stage.getAndSet(RequestStage.ANSWERED) != RequestStage.ANSWERED;
     }
 
-    /** Whether the caller may send an answer that fits {@code seen}. False if the request has moved on since. */
-    boolean claimAnswerAt(RequestStage seen) {
-        return seen != RequestStage.ANSWERED && stage.compareAndSet(seen, RequestStage.ANSWERED);
+    /** Whether the caller may send an answer that fits {@code expected}. False if the request has moved on since. */
+    boolean claimResponseAt(RequestStage expected) {
+        return expected != RequestStage.ANSWERED && stage.compareAndSet(expected, RequestStage.ANSWERED);
     }
 }

@@ -24,9 +24,9 @@ public final class RequestRecorder {
     private final SlowOperationLog slow;
     private final boolean accessLog;
     private final HttpMetrics metrics;
-    private final UsageCounters tally;
+    private final UsageCounters usage;
     private final AgentAuditLog audit;
-    private final WriteFailureDetector failingWrites;
+    private final WriteFailureDetector writeFailureDetector;
     private final AuthFailureLog rejections = new AuthFailureLog(System::nanoTime);
 
     // Filled before the server starts and only read afterwards.
@@ -38,17 +38,17 @@ public final class RequestRecorder {
             SlowOperationLog slow,
             boolean accessLog,
             HttpMetrics metrics,
-            UsageCounters tally,
+            UsageCounters usage,
             AgentAuditLog audit,
-            WriteFailureDetector failingWrites,
+            WriteFailureDetector writeFailureDetector,
             List<Route> routes) {
         this.inFlight = inFlight;
         this.slow = slow;
         this.accessLog = accessLog;
         this.metrics = metrics;
-        this.tally = tally;
+        this.usage = usage;
         this.audit = audit;
-        this.failingWrites = failingWrites;
+        this.writeFailureDetector = writeFailureDetector;
         if (accessLog) {
             AccessLog.enable();
         }
@@ -57,16 +57,16 @@ public final class RequestRecorder {
         }
     }
 
-    void started(Exchange exchange) {
+    void onStarted(Exchange exchange) {
         inFlight.add(exchange);
     }
 
     /** The answer has been sent, or the connection was lost before. */
-    void finished(Exchange exchange) {
+    void onFinished(Exchange exchange) {
         inFlight.remove(exchange);
         Route route = exchange.route();
         if (route != null && route.isData() && route.effect() == RouteEffect.WRITES) {
-            failingWrites.record(exchange.status());
+            writeFailureDetector.record(exchange.status());
         }
         long nanos = System.nanoTime() - exchange.startNanos();
         RouteMeter meter = exchange.route() == null ? metrics.unmatched() : meters.get(exchange.route());
@@ -75,8 +75,9 @@ public final class RequestRecorder {
         } else {
             meter.finished(exchange.status(), nanos, exchange.requestBytes(), exchange.responseBytes());
         }
-        if (exchange.status() >= 400 && !ForwardingMark.isIn(exchange.request().getHeaders())) {
-            tally.answered(
+        if (exchange.status() >= 400
+                && !ForwardingMark.isPresentIn(exchange.request().getHeaders())) {
+            usage.recordResponse(
                     exchange.status(),
                     exchange.route() != null && exchange.route().isData());
         }
@@ -89,7 +90,7 @@ public final class RequestRecorder {
     }
 
     /** Turned away before its endpoint was called. */
-    void rejected(ErrorCode code) {
+    void onRejected(ErrorCode code) {
         switch (code) {
             case OVERLOADED -> metrics.rejectedAsOverload();
             case TOO_LARGE -> metrics.rejectedAsTooLarge();
@@ -100,20 +101,20 @@ public final class RequestRecorder {
         }
     }
 
-    void unauthorized(Exchange exchange, AuthFailure failure) {
+    void onUnauthorized(Exchange exchange, AuthFailure failure) {
         metrics.authFailed(failure.label());
-        rejections.log(failure, AccessLog.remote(exchange));
+        rejections.log(failure, AccessLog.remoteAddress(exchange));
     }
 
     /** Starts to write the audit line, if the request needs one. The response waits for the result. */
     Optional<CompletableFuture<Void>> audit(Exchange exchange, int status, byte[] content) {
-        return audit == null ? Optional.empty() : audit.answered(exchange, status, content);
+        return audit == null ? Optional.empty() : audit.recordResponse(exchange, status, content);
     }
 
     /** Returns the value of {@code Server-Timing}, or {@code null} for none. */
     String serverTiming(Exchange exchange) {
         long nanos = System.nanoTime() - exchange.startNanos();
-        return isSlow(exchange, nanos) ? slow.timing(exchange.trace(), nanos) : null;
+        return isSlow(exchange, nanos) ? slow.serverTiming(exchange.trace(), nanos) : null;
     }
 
     private boolean isSlow(Exchange exchange, long nanos) {
@@ -131,26 +132,30 @@ public final class RequestRecorder {
         private final LongSupplier nanoClock;
 
         // Both under the lock of this object.
-        private Long saidNanos;
-        private long unsaid;
+        private Long lastLogNanos;
+        private long suppressed;
 
         AuthFailureLog(LongSupplier nanoClock) {
             this.nanoClock = nanoClock;
         }
 
         void log(AuthFailure reason, String remote) {
-            long others;
+            long previouslySuppressed;
             synchronized (this) {
                 long now = nanoClock.getAsLong();
-                if (saidNanos != null && now - saidNanos < NANOS_BETWEEN_LINES) {
-                    unsaid++;
+                if (lastLogNanos != null && now - lastLogNanos < NANOS_BETWEEN_LINES) {
+                    suppressed++;
                     return;
                 }
-                saidNanos = now;
-                others = unsaid;
-                unsaid = 0;
+                lastLogNanos = now;
+                previouslySuppressed = suppressed;
+                suppressed = 0;
             }
-            LOG.warn("credentials rejected reason={} remote={} others_before={}", reason.label(), remote, others);
+            LOG.warn(
+                    "credentials rejected reason={} remote={} others_before={}",
+                    reason.label(),
+                    remote,
+                    previouslySuppressed);
         }
     }
 }

@@ -16,15 +16,15 @@ final class ResponseWriter {
     private static final int LARGE_BYTES = 64 << 10;
 
     /** A client has this long, and more for large answers: 32 KiB a second is enough. */
-    static final Duration TAKING_TIME = Duration.ofSeconds(20);
+    static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration TAKING_TIME_PER_KIBIBYTE = Duration.ofMillis(1000 / 32);
+    private static final Duration WRITE_TIMEOUT_PER_KIBIBYTE = Duration.ofMillis(1000 / 32);
 
     private final Response response;
     private final BodyBudget budget;
     private int bytes;
-    private int countedBytes;
-    private volatile long takenUntilNanos;
+    private int reservedBytes;
+    private volatile long writeDeadlineNanos;
 
     ResponseWriter(Response response, BodyBudget budget) {
         this.response = response;
@@ -53,22 +53,23 @@ final class ResponseWriter {
     }
 
     /**
-     * @param counted bytes taken from the budget; {@link #giveBack} returns them when the client has read the answer
+     * @param reserved bytes taken from the budget; {@link #releaseBudget} returns them when the client has read the answer
      */
-    void send(int status, byte[] content, int counted, Callback taken) {
+    void send(int status, byte[] content, int reserved, Callback callback) {
         response.setStatus(status);
         if (status != 204 && status != 304) {
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, content.length);
         }
         bytes = content.length;
-        countedBytes = counted;
-        takenUntilNanos =
-                System.nanoTime() + TAKING_TIME.toNanos() + TAKING_TIME_PER_KIBIBYTE.toNanos() * (content.length >> 10);
+        reservedBytes = reserved;
+        writeDeadlineNanos = System.nanoTime()
+                + WRITE_TIMEOUT.toNanos()
+                + WRITE_TIMEOUT_PER_KIBIBYTE.toNanos() * (content.length >> 10);
         if (status == 304) {
             // Jetty adds a length to an answer that it gets in one piece, and caches would take that 0 for the value's.
-            response.write(false, null, Callback.from(() -> response.write(true, null, taken), taken::failed));
+            response.write(false, null, Callback.from(() -> response.write(true, null, callback), callback::failed));
         } else {
-            response.write(true, ByteBuffer.wrap(content), taken);
+            response.write(true, ByteBuffer.wrap(content), callback);
         }
     }
 
@@ -78,17 +79,17 @@ final class ResponseWriter {
         return response;
     }
 
-    void streamed(long streamedBytes) {
+    void recordStreamedBytes(long streamedBytes) {
         bytes = (int) Math.min(Integer.MAX_VALUE, streamedBytes);
     }
 
     /** The client has read it, or it failed. In both cases it is no longer in memory. */
-    void giveBack() {
-        budget.giveBack(countedBytes);
+    void releaseBudget() {
+        budget.release(reservedBytes);
     }
 
     /** Sent, but not read in time. */
     boolean isOverdue() {
-        return takenUntilNanos != 0 && System.nanoTime() - takenUntilNanos > 0;
+        return writeDeadlineNanos != 0 && System.nanoTime() - writeDeadlineNanos > 0;
     }
 }

@@ -40,7 +40,7 @@ public record Route(
         PER_KEY
     }
 
-    public static Route of(String method, String template, Role role, RouteHandler endpoint) {
+    public static Route of(String method, String template, Role role, RouteHandler routeHandler) {
         return new Route(
                 method,
                 template,
@@ -51,7 +51,7 @@ public record Route(
                 List.of(),
                 RouteEffect.READS,
                 Duration.ZERO,
-                endpoint);
+                routeHandler);
     }
 
     public Route orClusterMember() {
@@ -64,15 +64,15 @@ public record Route(
                 method, template, role, Audience.PER_KEY, body, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    public Route readingBody() {
+    public Route withBody() {
         return new Route(method, template, role, audience, true, work, parameters, effect, timeoutMin, endpoint);
     }
 
-    public Route run(EndpointExecution how) {
-        return new Route(method, template, role, audience, body, how, parameters, effect, timeoutMin, endpoint);
+    public Route withExecution(EndpointExecution mode) {
+        return new Route(method, template, role, audience, body, mode, parameters, effect, timeoutMin, endpoint);
     }
 
-    public Route taking(String... names) {
+    public Route withParameters(String... names) {
         return new Route(method, template, role, audience, body, work, List.of(names), effect, timeoutMin, endpoint);
     }
 
@@ -81,7 +81,7 @@ public record Route(
                 method, template, role, audience, body, work, parameters, RouteEffect.WRITES, timeoutMin, endpoint);
     }
 
-    public Route atLeast(Duration timeout) {
+    public Route withMinTimeout(Duration timeout) {
         return new Route(method, template, role, audience, body, work, parameters, effect, timeout, endpoint);
     }
 
@@ -91,13 +91,13 @@ public record Route(
     }
 
     /** Whether a request with this query may wait for a change, for as long as its client wants. */
-    boolean waits(String query) {
+    boolean mayWait(String query) {
         return template.equals(RoutePaths.WATCH)
                 || (query != null && parameters.contains(QueryParameters.WAIT) && QueryParameters.hasWait(query));
     }
 
     /** Whether the path after the fixed part is a key. */
-    boolean takesKey() {
+    boolean hasKeyInPath() {
         return template.endsWith("/{key}");
     }
 }

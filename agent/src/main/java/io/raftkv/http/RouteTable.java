@@ -12,19 +12,20 @@ public final class RouteTable {
 
     private final List<Route> routes;
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
-    private final Map<String, Route> ofKeys = new LinkedHashMap<>();
+    private final Map<String, Route> keyRoutes = new LinkedHashMap<>();
 
     public RouteTable(List<Route> routes) {
         this.routes = List.copyOf(routes);
         for (Route route : routes) {
-            Map<String, Route> methods =
-                    route.takesKey() ? ofKeys : byPath.computeIfAbsent(route.template(), path -> new LinkedHashMap<>());
+            Map<String, Route> methods = route.hasKeyInPath()
+                    ? keyRoutes
+                    : byPath.computeIfAbsent(route.template(), path -> new LinkedHashMap<>());
             Check.argument(methods.put(route.method(), route) == null, "two routes for %s", route);
         }
         for (Map<String, Route> methods : byPath.values()) {
-            answerHead(methods);
+            addImplicitMethods(methods);
         }
-        answerHead(ofKeys);
+        addImplicitMethods(keyRoutes);
     }
 
     public List<Route> routes() {
@@ -32,12 +33,12 @@ public final class RouteTable {
     }
 
     /** The routes of a path by method; {@code null} when there is no such path. */
-    Map<String, Route> at(String path) {
-        return path.startsWith(KEY_PREFIX) ? ofKeys : byPath.get(path);
+    Map<String, Route> routesFor(String path) {
+        return path.startsWith(KEY_PREFIX) ? keyRoutes : byPath.get(path);
     }
 
     /** A server that answers GET answers HEAD (RFC 9110, section 9.1); Jetty leaves the content out. */
-    private static void answerHead(Map<String, Route> methods) {
+    private static void addImplicitMethods(Map<String, Route> methods) {
         Route get = methods.get("GET");
         if (get != null) {
             methods.putIfAbsent("HEAD", get);

@@ -11,24 +11,24 @@ public final class ServerContext {
 
     private final NodeService node;
     private final Executor pool;
-    private final RequestRecorder observer;
+    private final RequestRecorder recorder;
     private final BodyBudget bodyBudget;
-    private final BodyBudget answerBudget;
+    private final BodyBudget responseBudget;
     private final LeaderForwarder forwarder;
     private volatile ClusterField clusterField = new ClusterField("", null);
 
     public ServerContext(
             NodeService node,
             Executor pool,
-            RequestRecorder observer,
+            RequestRecorder recorder,
             BodyBudget bodyBudget,
-            BodyBudget answerBudget,
+            BodyBudget responseBudget,
             LeaderForwarder forwarder) {
         this.node = node;
         this.pool = pool;
-        this.observer = observer;
+        this.recorder = recorder;
         this.bodyBudget = bodyBudget;
-        this.answerBudget = answerBudget;
+        this.responseBudget = responseBudget;
         this.forwarder = forwarder;
     }
 
@@ -40,8 +40,8 @@ public final class ServerContext {
         return pool;
     }
 
-    RequestRecorder observer() {
-        return observer;
+    RequestRecorder recorder() {
+        return recorder;
     }
 
     BodyBudget bodyBudget() {
@@ -49,8 +49,8 @@ public final class ServerContext {
     }
 
     /** For large answers that wait for their clients to take them. */
-    BodyBudget answerBudget() {
-        return answerBudget;
+    BodyBudget responseBudget() {
+        return responseBudget;
     }
 
     LeaderForwarder forwarder() {

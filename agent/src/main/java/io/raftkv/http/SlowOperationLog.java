@@ -20,12 +20,12 @@ public final class SlowOperationLog {
     private static final long SECONDS_BETWEEN_LINES = 1;
 
     private final long thresholdNanos;
-    private final Executor later;
+    private final Executor delayedExecutor;
 
     // All three under the lock of this object.
-    private boolean waiting;
-    private long unsaid;
-    private SlowOperation worst;
+    private boolean throttling;
+    private long suppressed;
+    private SlowOperation slowest;
 
     private record SlowOperation(long nanos, String text) {}
 
@@ -34,10 +34,10 @@ public final class SlowOperationLog {
         this(threshold, CompletableFuture.delayedExecutor(SECONDS_BETWEEN_LINES, TimeUnit.SECONDS));
     }
 
-    /** @param later runs a task when the next line may be written */
-    SlowOperationLog(Duration threshold, Executor later) {
+    /** @param delayedExecutor runs a task when the next line may be written */
+    SlowOperationLog(Duration threshold, Executor delayedExecutor) {
         this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
-        this.later = later;
+        this.delayedExecutor = delayedExecutor;
     }
 
     public boolean isSlow(long nanos) {
@@ -45,10 +45,12 @@ public final class SlowOperationLog {
     }
 
     /** {@code Server-Timing} (W3C): parts in milliseconds. */
-    String timing(RequestTrace trace, long totalNanos) {
+    String serverTiming(RequestTrace trace, long totalNanos) {
         StringBuilder text = new StringBuilder(96);
-        trace.forEach((part, nanos) ->
-                text.append(part.label()).append(";dur=").append(millis(nanos)).append(", "));
+        trace.forEach((requestPhase, nanos) -> text.append(requestPhase.label())
+                .append(";dur=")
+                .append(millis(nanos))
+                .append(", "));
         return text.append("total;dur=").append(millis(totalNanos)).toString();
     }
 
@@ -59,32 +61,32 @@ public final class SlowOperationLog {
     /** @param text called only if it is needed, and before this method returns */
     void log(long totalNanos, Supplier<String> text) {
         synchronized (this) {
-            if (waiting) {
-                unsaid++;
-                if (worst == null || totalNanos > worst.nanos()) {
-                    worst = new SlowOperation(totalNanos, text.get());
+            if (throttling) {
+                suppressed++;
+                if (slowest == null || totalNanos > slowest.nanos()) {
+                    slowest = new SlowOperation(totalNanos, text.get());
                 }
                 return;
             }
-            waiting = true;
+            throttling = true;
         }
         LOG.warn("slow operation {}", text.get());
-        later.execute(this::logWorst);
+        delayedExecutor.execute(this::logSlowest);
     }
 
-    private void logWorst() {
-        SlowOperation said;
+    private void logSlowest() {
+        SlowOperation toLog;
         long count;
         synchronized (this) {
-            said = worst;
-            count = unsaid;
-            worst = null;
-            unsaid = 0;
-            waiting = said != null;
+            toLog = slowest;
+            count = suppressed;
+            slowest = null;
+            suppressed = 0;
+            throttling = toLog != null;
         }
-        if (said != null) {
-            LOG.warn("slow operations, showing the slowest of the last second count={} {}", count, said.text());
-            later.execute(this::logWorst);
+        if (toLog != null) {
+            LOG.warn("slow operations, showing the slowest of the last second count={} {}", count, toLog.text());
+            delayedExecutor.execute(this::logSlowest);
         }
     }
 
@@ -97,8 +99,10 @@ public final class SlowOperationLog {
         text.append(" duration_ms=").append(millis(totalNanos));
         text.append(" request_id=").append(exchange.requestId());
         exchange.trace()
-                .forEach((part, nanos) ->
-                        text.append(' ').append(part.label()).append("_ms=").append(millis(nanos)));
+                .forEach((requestPhase, nanos) -> text.append(' ')
+                        .append(requestPhase.label())
+                        .append("_ms=")
+                        .append(millis(nanos)));
         return text.toString();
     }
 

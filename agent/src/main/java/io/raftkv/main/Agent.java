@@ -70,7 +70,7 @@ final class Agent {
     private final PreparedNode prepared;
     private final RunningNode node;
     private final HttpServer http;
-    private final HistoryRecorder chronicle;
+    private final HistoryRecorder historyRecorder;
 
     private Agent(
             PortCertificates certificates,
@@ -78,20 +78,20 @@ final class Agent {
             PreparedNode prepared,
             RunningNode node,
             HttpServer http,
-            HistoryRecorder chronicle) {
+            HistoryRecorder historyRecorder) {
         this.certificates = certificates;
         this.client = client;
         this.prepared = prepared;
         this.node = node;
         this.http = http;
-        this.chronicle = chronicle;
+        this.historyRecorder = historyRecorder;
     }
 
     /**
      * Returns when requests are answered.
      *
      * @param throwaway whether this is only a test copy, of which no other agent may hear
-     * @param fatal ends the process
+     * @param onFatalError ends the process
      * @throws StartRefusedException if this node must not start on what it found
      * @throws IOException if a disk or a port fails
      */
@@ -99,29 +99,29 @@ final class Agent {
             LoadedConfig loaded,
             boolean throwaway,
             BuildInfo build,
-            HistoryRecorder chronicle,
-            Consumer<Throwable> fatal)
+            HistoryRecorder historyRecorder,
+            Consumer<Throwable> onFatalError)
             throws StartRefusedException, IOException, InterruptedException {
         AgentConfig config = loaded.config();
         Disk disk = new LocalDisk();
         PortCertificates certificates = PortCertificates.watch(config);
-        HttpClient client = startedClient(certificates.http());
+        HttpClient client = startClient(certificates.http());
         Optional<String> token = config.auth().clusterToken().map(Secret::value);
         AtomicReference<BooleanSupplier> caughtUp = new AtomicReference<>(() -> false);
         PeerConnectionPolicy calls =
                 new PeerConnectionPolicy(config, () -> caughtUp.get().getAsBoolean());
-        PeerClient contacts = throwaway ? PeerClient.NOBODY : new HttpPeerClient(client, token, calls);
-        WalCounters walFigures = new WalCounters();
+        PeerClient contacts = throwaway ? PeerClient.DISABLED : new HttpPeerClient(client, token, calls);
+        WalCounters walCounters = new WalCounters();
         Metrics metrics = Metrics.create();
 
         PreparedNode prepared = prepared(
-                config, certificates, disk, contacts, build, new MetricsWalListener(walFigures, metrics.wal()));
+                config, certificates, disk, contacts, build, new MetricsWalListener(walCounters, metrics.wal()));
         if (prepared.wal().tornBytes() > 0) {
-            metrics.wal().tornTailCut();
+            metrics.wal().tornTailTruncated();
         }
         Path data = config.storage().dataDir();
-        metrics.wal().diskFailed(FailureMarker.ofDisk(data).epochSeconds());
-        metrics.raft().hung(FailureMarker.hang(data).epochSeconds());
+        metrics.wal().setLastDiskFailureTime(FailureMarker.ofDisk(data).epochSeconds());
+        metrics.raft().setLastHangTime(FailureMarker.hang(data).epochSeconds());
         NodeIdentity self = identity(config, prepared, build);
         DisposableState state = state(config, disk, prepared);
         NodeResources parts = new NodeResources(
@@ -131,8 +131,8 @@ final class Agent {
                 state,
                 prepared.snapshots(),
                 prepared.wal(),
-                walFigures,
-                prepared.identity().foundingIndex(),
+                walCounters,
+                prepared.identity().bootstrapIndex(),
                 prepared.initialMembership(),
                 Optional.ofNullable(prepared.identity().fence()),
                 prepared.identity().ahead(),
@@ -140,16 +140,16 @@ final class Agent {
                 prepared.membersOnDisk(),
                 throwaway);
 
-        Instant takesPart = Instant.now();
+        Instant raftStartTime = Instant.now();
         RunningNode node = RunningNode.start(
                 parts,
                 options -> JraftEngine.start(
-                        options, certificates.members(), config.raft().tls().plain()),
+                        options, certificates.raft(), config.raft().tls().plain()),
                 contacts,
-                new MetricsNodeListener(metrics, chronicle),
+                new MetricsNodeListener(metrics, historyRecorder),
                 version(self, build),
-                fatal);
-        caughtUp.set(node.access()::isCurrent);
+                onFatalError);
+        caughtUp.set(node.access()::isCaughtUp);
         HttpServer http = HttpServer.start(
                 loaded,
                 new EndpointServices(
@@ -160,12 +160,15 @@ final class Agent {
                         node.tokens(),
                         node.status(),
                         node.watches(),
-                        chronicle),
+                        historyRecorder),
                 authenticator(config, node.access()),
                 certificates,
                 metrics);
-        chronicle.started(
-                takesPart, new MetricsSampler(node.status(), node.cluster(), metrics), build.version(), self.epoch());
+        historyRecorder.recordStart(
+                raftStartTime,
+                new MetricsSampler(node.status(), node.cluster(), metrics),
+                build.version(),
+                self.epoch());
         log.info(
                 "agent started node_id={} http_port={} raft_address={} cluster={} epoch={} version={} engine={}",
                 self.nodeId(),
@@ -180,7 +183,7 @@ final class Agent {
                     "this node is not serving clients reason=\"{}\"",
                     String.join("; ", node.status().health().reasons()));
         }
-        return new Agent(certificates, client, prepared, node, http, chronicle);
+        return new Agent(certificates, client, prepared, node, http, historyRecorder);
     }
 
     int port() {
@@ -191,13 +194,13 @@ final class Agent {
      * Transfers leadership, refuses new requests, ends watches, finishes those in progress, makes a snapshot if it is worth it, and
      * closes the log last.
      */
-    void stop(String reason, Duration limit) {
-        long begun = System.nanoTime();
-        node.handLeadershipAway();
+    void stop(String reason, Duration timeout) {
+        long startNanos = System.nanoTime();
+        node.yieldLeadership();
         node.drain();
         http.close();
-        chronicle.stopped(reason);
-        node.finalSnapshot(limit.minusNanos(System.nanoTime() - begun));
+        historyRecorder.recordStop(reason);
+        node.takeFinalSnapshot(timeout.minusNanos(System.nanoTime() - startNanos));
         node.close();
         certificates.close();
         try {
@@ -223,14 +226,14 @@ final class Agent {
                     contacts,
                     build.version(),
                     walListener,
-                    (state, reason) -> port.say(state.name().toLowerCase(Locale.ROOT), reason));
+                    (state, reason) -> port.reportStatus(state.name().toLowerCase(Locale.ROOT), reason));
         }
     }
 
     /**
      * The client for hellos and joins. Over TLS it uses the certificates of {@code tls.*}, like forwarded requests do.
      */
-    static HttpClient startedClient(Optional<JettyTls> tls) throws IOException {
+    static HttpClient startClient(Optional<JettyTls> tls) throws IOException {
         ClientConnector connector = new ClientConnector();
         connector.setSslContextFactory(tls.map(JettyTls::client).orElseGet(LazyDefaultClientTls::new));
         HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(connector));
@@ -262,21 +265,21 @@ final class Agent {
         MemoryBudget budget = MemoryBudget.of(config, Runtime.getRuntime().maxMemory());
         RocksOptions options =
                 new RocksOptions(budget.blockCacheBytes(), budget.memtableBytes(), ROCKS_BACKGROUND_JOBS, true);
-        return prepared.state(disk, config.storage().dataDir().resolve("state"), options);
+        return prepared.openState(disk, config.storage().dataDir().resolve("state"), options);
     }
 
     private static Authenticator authenticator(AgentConfig config, TokenStore stored) {
-        List<String> clusterTokens = texts(config.auth().clusterTokens());
+        List<String> clusterTokens = secretValues(config.auth().clusterTokens());
         return config.auth().enabled()
-                ? Authenticator.on(jwts(config), clusterTokens, stored, Clock.systemUTC())
-                : Authenticator.off(clusterTokens);
+                ? Authenticator.create(jwts(config), clusterTokens, stored, Clock.systemUTC())
+                : Authenticator.disabled(clusterTokens);
     }
 
     static Jwts jwts(AgentConfig config) {
-        return new Jwts(texts(config.auth().jwtSecrets()), config.auth().jwtAudience(), Clock.systemUTC());
+        return new Jwts(secretValues(config.auth().jwtSecrets()), config.auth().jwtAudience(), Clock.systemUTC());
     }
 
-    private static List<String> texts(List<Secret> secrets) {
+    private static List<String> secretValues(List<Secret> secrets) {
         return secrets.stream().map(Secret::value).toList();
     }
 
@@ -290,23 +293,23 @@ final class Agent {
                 self.clusterId().toString(),
                 self.epoch(),
                 BuildInfo.FORMATS,
-                BuildInfo.OLDEST);
+                BuildInfo.OLDEST_READABLE_FORMATS);
     }
 
     /** Counts what the node does by itself, and tells the chronicle what is an event. */
     static final class MetricsNodeListener implements NodeListener {
         private final Metrics metrics;
-        private final HistoryRecorder chronicle;
-        private final AtomicBoolean snapshotsFail = new AtomicBoolean();
+        private final HistoryRecorder historyRecorder;
+        private final AtomicBoolean snapshotsFailing = new AtomicBoolean();
 
-        MetricsNodeListener(Metrics metrics, HistoryRecorder chronicle) {
+        MetricsNodeListener(Metrics metrics, HistoryRecorder historyRecorder) {
             this.metrics = metrics;
-            this.chronicle = chronicle;
+            this.historyRecorder = historyRecorder;
         }
 
         @Override
-        public void leads(boolean now, long term) {
-            chronicle.happened(now ? HistoryEvent.LEADER_WON : HistoryEvent.LEADER_LOST, "term", term);
+        public void leadershipChanged(boolean now, long term) {
+            historyRecorder.recordEvent(now ? HistoryEvent.LEADER_WON : HistoryEvent.LEADER_LOST, "term", term);
         }
 
         @Override
@@ -315,16 +318,16 @@ final class Agent {
         }
 
         @Override
-        public void automaticSnapshotMade(long durationNanos) {
-            metrics.snapshots().made(SnapshotTrigger.AUTO, durationNanos);
-            snapshotsFail.set(false);
+        public void automaticSnapshotCreated(long durationNanos) {
+            metrics.snapshots().created(SnapshotTrigger.AUTO, durationNanos);
+            snapshotsFailing.set(false);
         }
 
         @Override
         public void automaticSnapshotFailed() {
             metrics.snapshots().failed(SnapshotTrigger.AUTO);
-            if (!snapshotsFail.getAndSet(true)) {
-                chronicle.happened(HistoryEvent.SNAPSHOT_FAILED);
+            if (!snapshotsFailing.getAndSet(true)) {
+                historyRecorder.recordEvent(HistoryEvent.SNAPSHOT_FAILED);
             }
         }
 
@@ -332,7 +335,7 @@ final class Agent {
         public void snapshotScrubbed(long bytes, int problems) {
             metrics.snapshots().scrubbed(bytes, problems);
             if (problems > 0) {
-                chronicle.happened(HistoryEvent.SNAPSHOT_DAMAGED);
+                historyRecorder.recordEvent(HistoryEvent.SNAPSHOT_DAMAGED);
             }
         }
 
@@ -342,31 +345,31 @@ final class Agent {
         }
 
         @Override
-        public void replicasDiffer(boolean now) {
+        public void divergenceChanged(boolean now) {
             metrics.raft().diverged(now);
         }
 
         @Override
         public void snapshotInstalled() {
             metrics.snapshots().installed();
-            chronicle.happened(HistoryEvent.SNAPSHOT_INSTALLED);
+            historyRecorder.recordEvent(HistoryEvent.SNAPSHOT_INSTALLED);
         }
     }
 
     /** Passes what the log does to the metrics, and to the original listener. */
     static final class MetricsWalListener implements WalListener {
-        private final WalCounters figures;
+        private final WalCounters stats;
         private final WalMetrics metrics;
 
-        MetricsWalListener(WalCounters figures, WalMetrics metrics) {
-            this.figures = figures;
+        MetricsWalListener(WalCounters stats, WalMetrics metrics) {
+            this.stats = stats;
             this.metrics = metrics;
         }
 
         @Override
-        public void appended(int entries, long bytes, long forceNanos) {
-            figures.appended(entries, bytes);
-            metrics.appended(entries, bytes, forceNanos);
+        public void appended(int entries, long bytes, long fsyncNanos) {
+            stats.appended(entries, bytes);
+            metrics.appended(entries, bytes, fsyncNanos);
         }
 
         @Override
@@ -381,7 +384,7 @@ final class Agent {
 
         @Override
         public void failed(String operation, Exception cause) {
-            metrics.failed(FsyncFailedException.isBehind(cause));
+            metrics.failed(FsyncFailedException.isCauseOf(cause));
         }
 
         @Override

@@ -115,8 +115,8 @@ final class AgentCommand implements Callable<Integer> {
             return AgentExitCode.OK.value();
         }
         // On a busy machine, seconds pass before the node handles signals itself.
-        StopSignal.handle(
-                signal -> FatalExit.thenHalt(() -> err.println(signal.endOfStart()), signal.exitCodeAtOnce()));
+        StopSignal.handle(signal ->
+                FatalExit.logAndHalt(() -> err.println(signal.startupAbortedMessage()), signal.immediateExitCode()));
         LoadedConfig loaded;
         try {
             loaded = validate ? ConfigLoader.check(sources()) : ConfigLoader.load(sources());
@@ -147,7 +147,7 @@ final class AgentCommand implements Callable<Integer> {
         Optional<Path> cache = throwaway || rehearsed != null ? Optional.empty() : SystemdNotifier.cacheDirectory();
         AgentProcess process = new AgentProcess(loaded, throwaway, cache, BuildInfo.load());
         int outcome = process.run(err);
-        return outcome == RUNNING && rehearsed != null ? process.rehearse(rehearsed, err) : outcome;
+        return outcome == RUNNING && rehearsed != null ? process.runTraining(rehearsed, err) : outcome;
     }
 
     private AgentExitCode finishValidation(LoadedConfig loaded, PrintWriter err) {
@@ -166,7 +166,7 @@ final class AgentCommand implements Callable<Integer> {
     ConfigSources sources() {
         return sources(
                 validate || printSettings
-                        ? EnvironmentFile.beside(Optional.ofNullable(config), System.getenv())
+                        ? EnvironmentFile.serviceEnvironment(Optional.ofNullable(config), System.getenv())
                         : System.getenv());
     }
 
@@ -196,7 +196,7 @@ final class AgentCommand implements Callable<Integer> {
     static final class VersionProvider implements picocli.CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {BuildInfo.load().line()};
+            return new String[] {BuildInfo.load().versionLine()};
         }
     }
 }

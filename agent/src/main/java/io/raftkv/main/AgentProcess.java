@@ -25,18 +25,18 @@ import org.slf4j.LoggerFactory;
 /** The life of the process around one {@link Agent}: its start, its signals, its end. */
 final class AgentProcess {
     private static final Logger log = LoggerFactory.getLogger(AgentProcess.class);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(25);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(25);
 
     private final AgentConfig config;
     private final LoadedConfig loaded;
     private final boolean throwaway;
     private final BuildInfo build;
-    private final HistoryRecorder chronicle;
-    private final FatalErrorHandler fatal;
+    private final HistoryRecorder historyRecorder;
+    private final FatalErrorHandler fatalHandler;
     private final SystemdNotifier supervisor = new SystemdNotifier();
-    private final Thread starting = Thread.currentThread();
+    private final Thread startupThread = Thread.currentThread();
     private final AtomicReference<StopSignal> stopRequest = new AtomicReference<>();
-    private final AtomicBoolean ending = new AtomicBoolean();
+    private final AtomicBoolean shuttingDown = new AtomicBoolean();
     private volatile Agent agent;
 
     /** @param cacheDirectory of the service that this process is */
@@ -45,8 +45,8 @@ final class AgentProcess {
         this.throwaway = throwaway;
         this.config = loaded.config();
         this.build = build;
-        this.chronicle = new HistoryRecorder(config.storage().dataDir(), cacheDirectory);
-        this.fatal = new FatalErrorHandler(config.storage().dataDir(), chronicle);
+        this.historyRecorder = new HistoryRecorder(config.storage().dataDir(), cacheDirectory);
+        this.fatalHandler = new FatalErrorHandler(config.storage().dataDir(), historyRecorder);
     }
 
     /**
@@ -56,43 +56,44 @@ final class AgentProcess {
      */
     int run(PrintWriter err) {
         LogSetup.apply(config.log().format(), config.log().level());
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatal.accept(failure));
-        StopSignal.handle(this::stopRequested);
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fatalHandler.accept(failure));
+        StopSignal.handle(this::onStopSignal);
         loaded.warnings().forEach(warning -> log.warn("configuration: {}", warning));
-        thread("raftkv-long-start", this::watchLongStart);
+        thread("raftkv-long-start", this::monitorStartup);
         try {
-            agent = Agent.start(loaded, throwaway, build, chronicle, fatal);
+            agent = Agent.start(loaded, throwaway, build, historyRecorder, fatalHandler);
         } catch (StartRefusedException e) {
-            return notStarted(err, "refused to start: " + e.getMessage());
+            return failStartup(err, "refused to start: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
             StopSignal stop = stopRequest.get();
             if (stop != null) {
-                return ended(err, stop.endOfStart(e), stop.exitCode());
+                return reportExit(err, stop.startupAbortedMessage(e), stop.exitCode());
             }
             log.debug("start failed", e);
-            return notStarted(
+            return failStartup(
                     err, "cannot start: " + UnresolvedAddress.explain(config, e).orElse(reason(e)));
         } catch (InterruptedException e) {
             // Nobody but the signal interrupts this thread.
             StopSignal stop = stopRequest.get();
-            return ended(err, stop.endOfStart(), stop.exitCode());
+            return reportExit(err, stop.startupAbortedMessage(), stop.exitCode());
         }
         if (stopRequest.get() != null) {
             // The signal found nothing to interrupt, so the start was completed.
-            end(agent);
+            beginShutdown(agent);
         } else {
-            thread("raftkv-ready", supervisor::ready);
+            thread("raftkv-ready", supervisor::notifyReady);
         }
         return AgentCommand.RUNNING;
     }
 
     /** After {@link #run}. @return the exit code */
-    int rehearse(AgentTrainingScope extent, PrintWriter err) {
+    int runTraining(AgentTrainingScope agentTrainingScope, PrintWriter err) {
         try {
-            new TrainingRun(config.storage().dataDir().resolve("cluster"), build, fatal).play(agent, extent);
+            new TrainingRun(config.storage().dataDir().resolve("cluster"), build, fatalHandler)
+                    .run(agent, agentTrainingScope);
             return AgentExitCode.OK.value();
         } catch (IOException | InterruptedException | InvalidConfigException | StartRefusedException e) {
-            return ended(err, "raftkv-agent: the warm-up run failed: " + reason(e), AgentExitCode.FAILURE);
+            return reportExit(err, "raftkv-agent: the warm-up run failed: " + reason(e), AgentExitCode.FAILURE);
         }
     }
 
@@ -105,42 +106,44 @@ final class AgentProcess {
         return failure.getMessage() == null || onlyPath ? failure.toString() : failure.getMessage();
     }
 
-    private int notStarted(PrintWriter err, String reason) {
-        chronicle.notStarted(AgentExitCode.FAILURE, reason);
-        return ended(err, "raftkv-agent: " + reason, AgentExitCode.FAILURE);
+    private int failStartup(PrintWriter err, String reason) {
+        historyRecorder.recordStartFailure(AgentExitCode.FAILURE, reason);
+        return reportExit(err, "raftkv-agent: " + reason, AgentExitCode.FAILURE);
     }
 
     /** Parts that were started already run on until the JVM has ended, and would log after the reason. */
-    private static int ended(PrintWriter err, String reason, AgentExitCode exitCode) {
-        LogSetup.end();
+    private static int reportExit(PrintWriter err, String reason, AgentExitCode exitCode) {
+        LogSetup.stop();
         err.println(reason);
         return exitCode.value();
     }
 
-    private void watchLongStart() {
-        StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::startTakes);
-        for (sleep(StartupTimeoutExtender.LOOK_EVERY); agent == null; sleep(StartupTimeoutExtender.LOOK_EVERY)) {
-            start.look();
+    private void monitorStartup() {
+        StartupTimeoutExtender start = new StartupTimeoutExtender(supervisor::extendStartTimeout);
+        for (sleep(StartupTimeoutExtender.CHECK_INTERVAL);
+                agent == null;
+                sleep(StartupTimeoutExtender.CHECK_INTERVAL)) {
+            start.checkProgress();
         }
     }
 
     /** The first signal stops the agent in good order. A second one, or the time limit, stops it at once. */
-    private void stopRequested(StopSignal signal) {
+    private void onStopSignal(StopSignal signal) {
         if (!stopRequest.compareAndSet(null, signal)) {
             if (signal == StopSignal.HUP) {
                 // A terminal that is closed often sends two.
                 return;
             }
-            FatalExit.thenHalt(
+            FatalExit.logAndHalt(
                     () -> log.warn("stopping immediately after a second signal reason=\"{}\"", signal.description()),
                     AgentExitCode.TERMINATED);
         }
         thread("raftkv-stop-limit", () -> {
-            sleep(STOP_LIMIT);
-            FatalExit.thenHalt(
+            sleep(STOP_TIMEOUT);
+            FatalExit.logAndHalt(
                     () -> log.warn(
                             "shutdown timed out after {} s, stopping immediately reason=\"{}\"",
-                            STOP_LIMIT.toSeconds(),
+                            STOP_TIMEOUT.toSeconds(),
                             signal.description()),
                     AgentExitCode.TERMINATED);
         });
@@ -148,14 +151,14 @@ final class AgentProcess {
         // least one of them sees the other.
         Agent running = agent;
         if (running == null) {
-            starting.interrupt();
+            startupThread.interrupt();
         } else {
-            end(running);
+            beginShutdown(running);
         }
     }
 
-    private void end(Agent running) {
-        if (ending.compareAndSet(false, true)) {
+    private void beginShutdown(Agent running) {
+        if (shuttingDown.compareAndSet(false, true)) {
             // Not a daemon, like the thread that received the signal: when everything else has ended, the process must
             // still wait for this thread.
             Thread stopping = new Thread(() -> stop(running), "raftkv-stop");
@@ -168,8 +171,8 @@ final class AgentProcess {
         StopSignal signal = stopRequest.get();
         log.info("agent stopping reason=\"{}\"", signal.description());
         supervisor.stopping();
-        running.stop(signal.description(), STOP_LIMIT.dividedBy(2));
-        FatalExit.thenHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
+        running.stop(signal.description(), STOP_TIMEOUT.dividedBy(2));
+        FatalExit.logAndHalt(() -> log.info("agent stopped reason=\"{}\"", signal.description()), signal.exitCode());
     }
 
     private static void thread(String name, Runnable task) {
@@ -189,9 +192,9 @@ final class AgentProcess {
      * long log, can take longer than a service may for its start. A start that makes no progress gets no more time.
      */
     static final class StartupTimeoutExtender {
-        static final Duration LOOK_EVERY = Duration.ofMinutes(1);
+        static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
         /** Long enough for several checks. */
-        static final Duration MORE = Duration.ofMinutes(5);
+        static final Duration EXTENSION = Duration.ofMinutes(5);
 
         private static final Path COUNTERS = Path.of("/proc/self/io");
         private static final String BYTES_READ = "rchar:";
@@ -200,7 +203,7 @@ final class AgentProcess {
 
         private final Path counters;
         private final Consumer<Duration> extension;
-        private long before;
+        private long previousBytesRead;
 
         StartupTimeoutExtender(Consumer<Duration> extension) {
             this(COUNTERS, extension);
@@ -212,13 +215,13 @@ final class AgentProcess {
             this.extension = extension;
         }
 
-        /** To be called every {@link #LOOK_EVERY}. */
-        void look() {
-            long now = bytesRead();
-            if (now - before >= BYTES_MIN) {
-                extension.accept(MORE);
+        /** To be called every {@link #CHECK_INTERVAL}. */
+        void checkProgress() {
+            long current = bytesRead();
+            if (current - previousBytesRead >= BYTES_MIN) {
+                extension.accept(EXTENSION);
             }
-            before = now;
+            previousBytesRead = current;
         }
 
         private long bytesRead() {
@@ -228,9 +231,9 @@ final class AgentProcess {
                         .mapToLong(line -> Long.parseLong(
                                 line.substring(BYTES_READ.length()).strip()))
                         .findFirst()
-                        .orElse(before);
-            } catch (IOException hidden) {
-                return before;
+                        .orElse(previousBytesRead);
+            } catch (IOException unreadable) {
+                return previousBytesRead;
             }
         }
     }

@@ -25,22 +25,22 @@ record BuildInfo(String version, String revision) {
             "snapshot", SnapshotManifest.FORMAT_VERSION_FIRST,
             "command", CommandCodec.VERSION_FIRST,
             "backup", BackupManifest.FORMAT_VERSION,
-            "protocol", AgentFormats.READ.newest("protocol"));
+            "protocol", AgentFormats.READABLE.newest("protocol"));
 
     /** The lowest versions of them that are still read. */
-    static final Map<String, Integer> OLDEST = Map.of(
+    static final Map<String, Integer> OLDEST_READABLE_FORMATS = Map.of(
             "wal",
             1,
             "snapshot",
-            AgentFormats.READ.oldest("snapshot"),
+            AgentFormats.READABLE.oldest("snapshot"),
             "command",
-            AgentFormats.READ.oldest("command"),
+            AgentFormats.READABLE.oldest("command"),
             "backup",
             BackupManifest.FORMAT_VERSION_FIRST,
             "protocol",
-            AgentFormats.READ.oldest("protocol"),
+            AgentFormats.READABLE.oldest("protocol"),
             TokenApi.FORMAT,
-            AgentFormats.READ.oldest(TokenApi.FORMAT));
+            AgentFormats.READABLE.oldest(TokenApi.FORMAT));
 
     private static final String RESOURCE = "build.properties";
 
@@ -59,7 +59,7 @@ record BuildInfo(String version, String revision) {
     }
 
     /** The line of {@code --version}. */
-    public String line() {
+    public String versionLine() {
         return "raftkv-agent " + version + " revision=" + revision + " engine=" + ENGINE + " java="
                 + Runtime.version().feature();
     }
@@ -67,6 +67,6 @@ record BuildInfo(String version, String revision) {
     BinaryFormats formats() {
         Map<String, Integer> writable = new HashMap<>(FORMATS);
         writable.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
-        return new BinaryFormats(version, revision, writable, OLDEST, AgentFormats.TIMED);
+        return new BinaryFormats(version, revision, writable, OLDEST_READABLE_FORMATS, AgentFormats.WITH_TTL);
     }
 }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         footer = {"  raftkv-agent in-turn --pid \"$(systemctl show -P MainPID raftkv)\" -- systemctl restart raftkv"})
 final class CoordinatedRestartCommand implements Callable<Integer> {
     /** Signed anew for each request; long enough for clocks that differ. */
-    private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+    private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
 
     @Spec
     private CommandSpec spec;
@@ -71,13 +71,13 @@ final class CoordinatedRestartCommand implements Callable<Integer> {
         try {
             return restart(new ProcessBuilder(command).inheritIO()).value();
         } catch (InvalidConfigException e) {
-            e.problems().forEach(problem -> say(problem.toString()));
-            say("the agent was not restarted, because it would not start with this configuration");
+            e.problems().forEach(problem -> printMessage(problem.toString()));
+            printMessage("the agent was not restarted, because it would not start with this configuration");
             return AgentExitCode.REFUSED.value();
         } catch (AccessDeniedException e) {
-            say("cannot read " + e.getFile() + ": run this as root");
+            printMessage("cannot read " + e.getFile() + ": run this as root");
         } catch (IOException e) {
-            say(e.getMessage());
+            printMessage(e.getMessage());
         }
         return AgentExitCode.FAILURE.value();
     }
@@ -86,18 +86,19 @@ final class CoordinatedRestartCommand implements Callable<Integer> {
             throws IOException, InterruptedException, InvalidConfigException {
         Optional<ConfigSources> sources = sourcesOfRunningAgent();
         if (sources.isEmpty()) {
-            return CoordinatedRestart.atOnce(restart);
+            return CoordinatedRestart.restartImmediately(restart);
         }
         AgentConfig config = ConfigLoader.load(sources.get()).config();
         String node = config.raft().nodeId();
-        boolean signs = config.auth().enabled()
+        boolean signRequests = config.auth().enabled()
                 && new PeerConnectionPolicy(config, () -> true)
-                        .showsSecretsTo(config.server().advertiseHttp());
-        Optional<Jwts> jwts = signs ? Optional.of(Agent.jwts(config)) : Optional.empty();
-        RestartClient agents = new RestartClient(
-                Agent.startedClient(JettyTls.of(config)),
-                () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_LIFE)));
-        return new CoordinatedRestart(node, config.server().advertiseHttp(), agents, wait, this::say).run(restart);
+                        .sendsCredentialsTo(config.server().advertiseHttp());
+        Optional<Jwts> jwts = signRequests ? Optional.of(Agent.jwts(config)) : Optional.empty();
+        RestartClient restartClient = new RestartClient(
+                Agent.startClient(JettyTls.of(config)),
+                () -> jwts.map(signer -> signer.sign(node, Role.ADMIN, TOKEN_TTL)));
+        return new CoordinatedRestart(node, config.server().advertiseHttp(), restartClient, wait, this::printMessage)
+                .run(restart);
     }
 
     /**
@@ -106,33 +107,33 @@ final class CoordinatedRestartCommand implements Callable<Integer> {
      * @return empty if no agent runs as that process, or only its launcher so far
      */
     private Optional<ConfigSources> sourcesOfRunningAgent() throws IOException {
-        List<String> words = ofProcess("cmdline");
-        int main = words.indexOf(Main.class.getName());
+        List<String> commandLine = readProcFile("cmdline");
+        int main = commandLine.indexOf(Main.class.getName());
         if (main < 0) {
             return Optional.empty();
         }
         Map<String, String> environment = new HashMap<>();
-        for (String variable : ofProcess("environ")) {
+        for (String variable : readProcFile("environ")) {
             int equals = variable.indexOf('=');
             if (equals > 0) {
                 environment.put(variable.substring(0, equals), variable.substring(equals + 1));
             }
         }
-        String[] arguments = words.subList(main + 1, words.size()).toArray(String[]::new);
+        String[] arguments = commandLine.subList(main + 1, commandLine.size()).toArray(String[]::new);
         return Optional.of(
                 CommandLine.populateCommand(new AgentCommand(), arguments).sources(environment));
     }
 
-    private List<String> ofProcess(String file) throws IOException {
+    private List<String> readProcFile(String file) throws IOException {
         try {
             byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(pid), file));
             return List.of(new String(bytes, StandardCharsets.UTF_8).split("\0"));
-        } catch (NoSuchFileException ended) {
+        } catch (NoSuchFileException exited) {
             return List.of();
         }
     }
 
-    private void say(String line) {
+    private void printMessage(String line) {
         spec.commandLine().getErr().println("raftkv-agent: " + line);
     }
 }

@@ -19,7 +19,7 @@ final class FailureMarker {
 
     private static final Logger log = LoggerFactory.getLogger(FailureMarker.class);
     /** A disk that hangs must not keep the process from ending. */
-    private static final Duration WRITING_MAX = Duration.ofMillis(200);
+    private static final Duration WRITE_TIMEOUT = Duration.ofMillis(200);
 
     private final Path file;
 
@@ -37,9 +37,9 @@ final class FailureMarker {
 
     /** It was now. If the disk does not take even that, only the log knows it. */
     void record(String reason) {
-        Thread writing = DaemonThreads.start("raftkv-last-failure", () -> write(reason));
+        Thread writer = DaemonThreads.start("raftkv-last-failure", () -> write(reason));
         try {
-            writing.join(WRITING_MAX.toMillis());
+            writer.join(WRITE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

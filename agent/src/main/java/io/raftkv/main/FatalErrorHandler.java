@@ -56,23 +56,23 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     }
 
     /** The longest wait for the log line with the reason. If nobody reads the log, the process ends without it. */
-    private static final long LINE_MILLIS_MAX = 1_000;
+    private static final long LOG_WAIT_MILLIS = 1_000;
     /** The same for the thread that writes it, and maybe a line about each thread, on a machine that has much to do. */
-    private static final long FIRST_MILLIS_MAX = 10_000;
+    private static final long REPORT_TIMEOUT_MILLIS = 10_000;
 
     private final Path dataDirectory;
-    private final HistoryRecorder chronicle;
+    private final HistoryRecorder historyRecorder;
     private final IntConsumer halt;
-    private final AtomicBoolean first = new AtomicBoolean();
-    private final CountDownLatch told = new CountDownLatch(1);
+    private final AtomicBoolean triggered = new AtomicBoolean();
+    private final CountDownLatch reported = new CountDownLatch(1);
 
-    FatalErrorHandler(Path dataDirectory, HistoryRecorder chronicle) {
-        this(dataDirectory, chronicle, Runtime.getRuntime()::halt);
+    FatalErrorHandler(Path dataDirectory, HistoryRecorder historyRecorder) {
+        this(dataDirectory, historyRecorder, Runtime.getRuntime()::halt);
     }
 
     /** @param halt ends the process with an exit code */
-    FatalErrorHandler(Path dataDirectory, HistoryRecorder chronicle, IntConsumer halt) {
-        this.chronicle = chronicle;
+    FatalErrorHandler(Path dataDirectory, HistoryRecorder historyRecorder, IntConsumer halt) {
+        this.historyRecorder = historyRecorder;
         this.dataDirectory = dataDirectory;
         this.halt = halt;
     }
@@ -83,39 +83,40 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     @Override
     public void accept(Throwable cause) {
         FailureKind kind = FailureKind.of(cause);
-        if (first.compareAndSet(false, true)) {
+        if (triggered.compareAndSet(false, true)) {
             // On a thread of its own: this one may hold what the log needs, or nobody may read the log any more.
-            FatalExit.thenHalt(() -> tell(kind, cause), FIRST_MILLIS_MAX, kind.exitCode, halt);
+            FatalExit.logAndHalt(() -> report(kind, cause), REPORT_TIMEOUT_MILLIS, kind.exitCode, halt);
         } else {
-            awaitLine();
+            awaitReport();
             halt.accept(kind.exitCode.value());
         }
     }
 
-    private void tell(FailureKind kind, Throwable cause) {
+    private void report(FailureKind kind, Throwable cause) {
         try {
-            chronicle.failed(kind.exitCode, describe(cause)); // first, so that the reason is the last line of the log
+            historyRecorder.recordFailure(
+                    kind.exitCode, describe(cause)); // first, so that the reason is the last line of the log
             if (kind == FailureKind.HANG) {
-                ThreadDump.now().forEach(log::error);
+                ThreadDump.capture().forEach(log::error);
             }
             log.error(
                     "fatal error, the agent stops now error=\"{}\" remedy=\"{}\" at=\"{}\"",
                     describe(cause),
                     kind.remedy,
-                    where(cause));
+                    topFrames(cause));
             switch (kind) {
                 case DISK -> FailureMarker.ofDisk(dataDirectory).record(describe(cause));
                 case HANG -> FailureMarker.hang(dataDirectory).record(describe(cause));
                 case BUG -> {} // no metric tells of it
             }
         } finally {
-            told.countDown();
+            reported.countDown();
         }
     }
 
-    private void awaitLine() {
+    private void awaitReport() {
         try {
-            told.await(LINE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            reported.await(LOG_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -132,7 +133,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
         return text.toString();
     }
 
-    private static String where(Throwable cause) {
+    private static String topFrames(Throwable cause) {
         return Arrays.stream(cause.getStackTrace())
                 .limit(FRAMES)
                 .map(StackTraceElement::toString)

@@ -31,16 +31,16 @@ import org.slf4j.LoggerFactory;
 /** Logging, set up in code: one appender to standard error, text for people or one JSON object a line. */
 final class LogSetup {
     // Libraries log exceptions and messages of several lines. Their text is kept on one line, without the stack frames.
-    private static final String MESSAGE = "%replace(%replace(%msg %ex{short})"
+    private static final String MESSAGE_PATTERN = "%replace(%replace(%msg %ex{short})"
             + "{'([\\r\\n]+\\s*at [^\\r\\n]*)|(\\s+$)', ''}){'\\s*[\\r\\n]+\\s*', ' | '}";
-    private static final String OWN = "io.raftkv";
-    private static final List<String> QUIET =
+    private static final String PROJECT_PACKAGE = "io.raftkv";
+    private static final List<String> LIBRARY_LOGGERS =
             List.of("com.alipay", "org.eclipse.jetty", "io.netty", "com.codahale", "io.micrometer", "io.prometheus");
 
     private LogSetup() {}
 
     /** Used until the configuration is known: only what must be seen. */
-    static void initial() {
+    static void applyDefaults() {
         apply("text", "warn");
     }
 
@@ -68,7 +68,7 @@ final class LogSetup {
             // Whatever the level: the last line says why the process ended.
             process.setLevel(Level.INFO);
         }
-        QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
+        LIBRARY_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         // It warns about the content of strangers' requests.
         context.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.OFF);
         // It logs a failed request whole, with keys and values. The sender logs the failure too.
@@ -76,7 +76,7 @@ final class LogSetup {
     }
 
     /** Nothing is logged any more. */
-    static void end() {
+    static void stop() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
 
@@ -110,24 +110,25 @@ final class LogSetup {
         private static PatternLayout layout(String level, LoggerContext context) {
             PatternLayout layout = new PatternLayout();
             layout.setContext(context);
-            layout.setPattern("%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} " + level + " %logger{0} " + MESSAGE + "%n%nopex");
+            layout.setPattern(
+                    "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\"} " + level + " %logger{0} " + MESSAGE_PATTERN + "%n%nopex");
             layout.start();
             return layout;
         }
 
         @Override
         public String doLayout(ILoggingEvent event) {
-            return (isOwn(event) ? own : library).doLayout(event);
+            return (isProjectEvent(event) ? own : library).doLayout(event);
         }
     }
 
     /** One log event as one JSON object on one line: {@code time}, {@code level}, {@code logger}, {@code message}. */
     static final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
-        private static final byte[] NOTHING = new byte[0];
+        private static final byte[] EMPTY = new byte[0];
 
         @Override
         public byte[] headerBytes() {
-            return NOTHING;
+            return EMPTY;
         }
 
         @Override
@@ -146,13 +147,13 @@ final class LogSetup {
                 return (Json.mapper().writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
             } catch (JsonProcessingException e) {
                 addError("a log line cannot be written as JSON", e);
-                return NOTHING;
+                return EMPTY;
             }
         }
 
         @Override
         public byte[] footerBytes() {
-            return NOTHING;
+            return EMPTY;
         }
     }
 
@@ -166,19 +167,19 @@ final class LogSetup {
     static final class ErrorDowngradingAppender extends ConsoleAppender<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
-            super.append(event.getLevel() == Level.ERROR && !isOwn(event) ? warning(event) : event);
+            super.append(event.getLevel() == Level.ERROR && !isProjectEvent(event) ? asWarning(event) : event);
         }
 
-        private ILoggingEvent warning(ILoggingEvent event) {
+        private ILoggingEvent asWarning(ILoggingEvent event) {
             Logger logger = ((LoggerContext) getContext()).getLogger(event.getLoggerName());
-            Throwable thrown = event.getThrowableProxy() instanceof ThrowableProxy known ? known.getThrowable() : null;
+            Throwable thrown = event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
             return new LoggingEvent(
                     Logger.FQCN, logger, Level.WARN, event.getMessage(), thrown, event.getArgumentArray());
         }
     }
 
-    private static boolean isOwn(ILoggingEvent event) {
-        return event.getLoggerName().startsWith(OWN);
+    private static boolean isProjectEvent(ILoggingEvent event) {
+        return event.getLoggerName().startsWith(PROJECT_PACKAGE);
     }
 
     /**
@@ -188,13 +189,13 @@ final class LogSetup {
      * overloaded refuses one entry after the other.
      */
     static final class RepeatedWarningFilter extends Filter<ILoggingEvent> {
-        private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
-        private static final Pattern FIGURE = Pattern.compile("=\\d+");
+        private static final long SUPPRESSION_NANOS = Duration.ofMinutes(1).toNanos();
+        private static final Pattern NUMBER = Pattern.compile("=\\d+");
         /** Some messages are never the same, so the oldest ones are forgotten. */
-        private static final int REMEMBERED_MAX = 500;
+        private static final int TRACKED_MAX = 500;
 
         private final LongSupplier nanoTime;
-        private final Map<String, Long> saidNanos = new LinkedHashMap<>();
+        private final Map<String, Long> lastLoggedNanos = new LinkedHashMap<>();
 
         RepeatedWarningFilter(LongSupplier nanoTime) {
             this.nanoTime = nanoTime;
@@ -202,23 +203,23 @@ final class LogSetup {
 
         @Override
         public FilterReply decide(ILoggingEvent event) {
-            if (isOwn(event)) {
+            if (isProjectEvent(event)) {
                 return FilterReply.NEUTRAL;
             }
             String text = event.getLoggerName() + ' ' + event.getFormattedMessage();
-            return isNew(FIGURE.matcher(text).replaceAll("=")) ? FilterReply.NEUTRAL : FilterReply.DENY;
+            return isNew(NUMBER.matcher(text).replaceAll("=")) ? FilterReply.NEUTRAL : FilterReply.DENY;
         }
 
         private synchronized boolean isNew(String text) {
             long now = nanoTime.getAsLong();
-            Long last = saidNanos.get(text);
-            if (last != null && now - last < QUIET_NANOS) {
+            Long last = lastLoggedNanos.get(text);
+            if (last != null && now - last < SUPPRESSION_NANOS) {
                 return false;
             }
-            saidNanos.remove(text);
-            saidNanos.put(text, now);
-            if (saidNanos.size() > REMEMBERED_MAX) {
-                saidNanos.remove(saidNanos.keySet().iterator().next());
+            lastLoggedNanos.remove(text);
+            lastLoggedNanos.put(text, now);
+            if (lastLoggedNanos.size() > TRACKED_MAX) {
+                lastLoggedNanos.remove(lastLoggedNanos.keySet().iterator().next());
             }
             return true;
         }

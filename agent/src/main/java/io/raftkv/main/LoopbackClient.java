@@ -16,19 +16,19 @@ import java.nio.charset.StandardCharsets;
 public final class LoopbackClient implements AutoCloseable {
     public static final String ADDRESS = "127.0.0.1";
 
-    private static final int SILENCE_MILLIS_MAX = 120_000;
+    private static final int READ_TIMEOUT_MILLIS = 120_000;
     private static final String LENGTH = "Content-Length: ";
     private static final String CHUNKED = "Transfer-Encoding: chunked";
 
     private final Socket socket;
-    private final InputStream answers;
+    private final InputStream input;
     private final String headers;
 
     /** @param token empty for none */
     public LoopbackClient(int port, String token) throws IOException {
         socket = new Socket(InetAddress.getByName(ADDRESS), port);
-        socket.setSoTimeout(SILENCE_MILLIS_MAX);
-        answers = new BufferedInputStream(socket.getInputStream());
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+        input = new BufferedInputStream(socket.getInputStream());
         headers = "Host: " + ADDRESS + ":" + port + "\r\n"
                 + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
@@ -50,27 +50,27 @@ public final class LoopbackClient implements AutoCloseable {
             }
             chunked |= header.equals(CHUNKED);
         }
-        return new LoopbackResponse(status, chunked ? chunks() : text(bytes));
+        return new LoopbackResponse(status, chunked ? readChunks() : readText(bytes));
     }
 
-    private String chunks() throws IOException {
+    private String readChunks() throws IOException {
         StringBuilder body = new StringBuilder();
         int bytes;
         do {
             bytes = Integer.parseInt(line(), 16);
-            body.append(text(bytes));
+            body.append(readText(bytes));
             line();
         } while (bytes > 0);
         return body.toString();
     }
 
-    private String text(int bytes) throws IOException {
-        return new String(answers.readNBytes(bytes), StandardCharsets.UTF_8);
+    private String readText(int bytes) throws IOException {
+        return new String(input.readNBytes(bytes), StandardCharsets.UTF_8);
     }
 
     private String line() throws IOException {
         StringBuilder line = new StringBuilder();
-        for (int next = answers.read(); next != '\n'; next = answers.read()) {
+        for (int next = input.read(); next != '\n'; next = input.read()) {
             if (next < 0) {
                 throw new EOFException("the agent closed the connection");
             }

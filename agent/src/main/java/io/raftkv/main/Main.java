@@ -17,9 +17,9 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        StartupProperties.take();
-        LogSetup.initial();
-        Optional<String> unreadable = InvalidUtf8.describe(List.of(arguments));
+        StartupProperties.apply();
+        LogSetup.applyDefaults();
+        Optional<String> unreadable = InvalidUtf8.checkArguments(List.of(arguments));
         if (unreadable.isPresent()) {
             System.err.println("raftkv-agent: " + unreadable.get() + "; use a terminal that is set to UTF-8");
             System.exit(AgentExitCode.USAGE.value());
@@ -54,7 +54,7 @@ public final class Main {
                     if (agent.isThrowaway()) {
                         ParentMonitor.start(
                                 System.in,
-                                () -> FatalExit.thenHalt(
+                                () -> FatalExit.logAndHalt(
                                         () -> System.err.println(
                                                 "raftkv-agent: stopped, because the process that started it with"
                                                         + " --throwaway has exited"),

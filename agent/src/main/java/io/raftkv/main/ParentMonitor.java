@@ -11,12 +11,12 @@ import java.io.InputStream;
 final class ParentMonitor {
     private ParentMonitor() {}
 
-    /** @param abandoned called once, from a thread of its own; what is read before the end is ignored */
-    static void start(InputStream input, Runnable abandoned) {
-        DaemonThreads.start("raftkv-input-watch", () -> awaitEnd(input, abandoned));
+    /** @param onParentExit called once, from a thread of its own; what is read before the end is ignored */
+    static void start(InputStream input, Runnable onParentExit) {
+        DaemonThreads.start("raftkv-input-watch", () -> awaitEof(input, onParentExit));
     }
 
-    private static void awaitEnd(InputStream input, Runnable abandoned) {
+    private static void awaitEof(InputStream input, Runnable onParentExit) {
         byte[] ignored = new byte[256];
         try {
             int count;
@@ -26,6 +26,6 @@ final class ParentMonitor {
         } catch (IOException unreadable) {
             // The same as an end: after this, nothing could tell us about one.
         }
-        abandoned.run();
+        onParentExit.run();
     }
 }

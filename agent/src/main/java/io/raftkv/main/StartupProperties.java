@@ -5,7 +5,7 @@ final class StartupProperties {
     private StartupProperties() {}
 
     /** To be called before any library is touched. */
-    static void take() {
+    static void apply() {
         // Jetty lists the thousand locales that Java knows. The agent needs only the one that is built in.
         System.getProperties().putIfAbsent("java.locale.providers", "SPI");
         // Jetty would start a JMX server to ask how much to pad a queue. This is enough for references of either size.

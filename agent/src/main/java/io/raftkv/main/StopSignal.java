@@ -12,18 +12,18 @@ enum StopSignal {
     INT(AgentExitCode.INTERRUPTED, "SIGINT (Ctrl-C)"),
     HUP(AgentExitCode.TERMINAL_CLOSED, "SIGHUP (terminal closed)");
 
-    private final AgentExitCode exitCodeAtOnce;
+    private final AgentExitCode immediateExitCode;
     private final String description;
 
-    StopSignal(AgentExitCode exitCodeAtOnce, String description) {
-        this.exitCodeAtOnce = exitCodeAtOnce;
+    StopSignal(AgentExitCode immediateExitCode, String description) {
+        this.immediateExitCode = immediateExitCode;
         this.description = description;
     }
 
     /** Replaces the JVM's own handlers, which end the process without a word. An ignored SIGHUP (nohup) stays ignored. */
     static void handle(Consumer<StopSignal> handler) {
-        for (StopSignal each : values()) {
-            Signal.handle(new Signal(each.name()), received -> handler.accept(each));
+        for (StopSignal signal : values()) {
+            Signal.handle(new Signal(signal.name()), received -> handler.accept(signal));
         }
     }
 
@@ -33,28 +33,30 @@ enum StopSignal {
     }
 
     /** Of a process that this signal ended at once. */
-    AgentExitCode exitCodeAtOnce() {
-        return exitCodeAtOnce;
+    AgentExitCode immediateExitCode() {
+        return immediateExitCode;
     }
 
     /** After an orderly stop. SIGHUP keeps the code of the JVM: systemd starts a service again that it ended. */
     AgentExitCode exitCode() {
-        return this == HUP ? exitCodeAtOnce : AgentExitCode.OK;
+        return this == HUP ? immediateExitCode : AgentExitCode.OK;
     }
 
     /** The last line of a process that was asked to end while it started. */
-    String endOfStart() {
+    String startupAbortedMessage() {
         return "raftkv-agent: stopped during startup because it received " + description;
     }
 
     /**
-     * As {@link #endOfStart()}.
+     * As {@link #startupAbortedMessage()}.
      *
      * @param failure with which the start ended. The signal interrupts the start, and whatever is interrupted fails with
      *     a reason of its own, such as a port that may be taken. Only another failure is worth telling.
      */
-    String endOfStart(Throwable failure) {
-        return isInterruption(failure) ? endOfStart() : endOfStart() + "; startup had also failed: " + failure;
+    String startupAbortedMessage(Throwable failure) {
+        return isInterruption(failure)
+                ? startupAbortedMessage()
+                : startupAbortedMessage() + "; startup had also failed: " + failure;
     }
 
     private static boolean isInterruption(Throwable failure) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SystemdNotifier {
     /** The pauses before readiness is said again: two minutes together, well within the unit's time for a start. */
-    static final List<Duration> READY_AGAIN_AFTER =
+    static final List<Duration> READY_RESEND_DELAYS =
             Stream.of(1, 2, 4, 8, 16, 32, 64).map(Duration::ofSeconds).toList();
 
     static final String READY = "READY=1";
@@ -29,7 +29,7 @@ final class SystemdNotifier {
     private static final Logger log = LoggerFactory.getLogger(SystemdNotifier.class);
     private static final long WAIT_SECONDS = 5;
 
-    private final boolean present;
+    private final boolean enabled;
     private final Consumer<String> systemd;
     private final Consumer<Duration> sleep;
     private volatile boolean stopping;
@@ -40,8 +40,8 @@ final class SystemdNotifier {
     }
 
     /** @param systemd takes assignments of sd_notify(3) */
-    SystemdNotifier(boolean present, Consumer<String> systemd, Consumer<Duration> sleep) {
-        this.present = present;
+    SystemdNotifier(boolean enabled, Consumer<String> systemd, Consumer<Duration> sleep) {
+        this.enabled = enabled;
         this.systemd = systemd;
         this.sleep = sleep;
     }
@@ -55,46 +55,46 @@ final class SystemdNotifier {
     }
 
     /** Requests are answered from now on. Returns when that was said for the last time, so it needs its own thread. */
-    void ready() {
-        tell(READY);
-        for (Duration pause : READY_AGAIN_AFTER) {
-            if (!present) {
+    void notifyReady() {
+        notifyState(READY);
+        for (Duration pause : READY_RESEND_DELAYS) {
+            if (!enabled) {
                 return;
             }
             sleep.accept(pause);
             if (stopping) {
                 return;
             }
-            tell(READY);
+            notifyState(READY);
         }
     }
 
-    /** @param more time from now before the start counts as failed; never less than was granted before */
-    void startTakes(Duration more) {
-        tell("EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(more));
+    /** @param extension time from now before the start counts as failed; never less than was granted before */
+    void extendStartTimeout(Duration extension) {
+        notifyState("EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(extension));
     }
 
     void stopping() {
         stopping = true;
-        tell(STOPPING);
+        notifyState(STOPPING);
     }
 
-    private void tell(String what) {
-        if (present) {
-            systemd.accept(what);
+    private void notifyState(String state) {
+        if (enabled) {
+            systemd.accept(state);
         }
     }
 
     /** Only later versions of the program have an option for each state. */
-    private static void send(String what) {
+    private static void send(String state) {
         try {
             Process process =
-                    new ProcessBuilder("systemd-notify", what).inheritIO().start();
+                    new ProcessBuilder("systemd-notify", state).inheritIO().start();
             if (!process.waitFor(WAIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                log.warn("cannot notify systemd state={}", what);
+                log.warn("cannot notify systemd state={}", state);
             }
         } catch (IOException e) {
-            log.warn("cannot notify systemd state={} reason={}", what, e.toString());
+            log.warn("cannot notify systemd state={} reason={}", state, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -63,18 +63,19 @@ final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Role granted = Role.ofJwt(role).orElseThrow(() -> wrong("--role must be read, write or admin"));
+        Role granted = Role.ofJwt(role).orElseThrow(() -> usageError("--role must be read, write or admin"));
         if (name.isBlank()) {
-            throw wrong("NAME is empty");
+            throw usageError("NAME is empty");
         }
         if (expires.toSeconds() < 1) {
-            throw wrong("--expires must be at least one second");
+            throw usageError("--expires must be at least one second");
         }
         PrintWriter err = spec.commandLine().getErr();
         Optional<Path> file = Optional.of(config);
         AgentConfig loaded;
         try {
-            loaded = ConfigLoader.load(new ConfigSources(Map.of(), EnvironmentFile.beside(file, System.getenv()), file))
+            loaded = ConfigLoader.load(new ConfigSources(
+                            Map.of(), EnvironmentFile.serviceEnvironment(file, System.getenv()), file))
                     .config();
         } catch (InvalidConfigException e) {
             e.problems().forEach(problem -> err.println("raftkv-agent: " + problem));
@@ -89,7 +90,7 @@ final class TokenCommand implements Callable<Integer> {
         return AgentExitCode.OK.value();
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 }

@@ -48,10 +48,10 @@ final class TrainingRun {
     private static final int KEYS = 20_000;
     private static final String VALUE = "v".repeat(200);
     /** Long, because a rehearsal gets only the processor time that nobody else wants. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
-    private static final List<String> PAGES = List.of(
+    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+    private static final List<String> GET_PATHS = List.of(
             "/ready",
             "/health",
             "/version",
@@ -66,27 +66,27 @@ final class TrainingRun {
 
     private final Path directory;
     private final BuildInfo build;
-    private final Consumer<Throwable> fatal;
+    private final Consumer<Throwable> onFatalError;
 
     /** @param directory for the files of the cluster; made here, and deleted by the caller */
-    TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> fatal) {
+    TrainingRun(Path directory, BuildInfo build, Consumer<Throwable> onFatalError) {
         this.directory = directory;
         this.build = build;
-        this.fatal = fatal;
+        this.onFatalError = onFatalError;
     }
 
     /** @throws IOException if an agent does not do what it is asked for */
-    void play(Agent alone, AgentTrainingScope extent)
+    void run(Agent singleNode, AgentTrainingScope agentTrainingScope)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
-        everything(alone, "");
-        load(alone, "", extent.requests);
-        if (extent != AgentTrainingScope.NODE) {
-            alone.stop("the warm-up run is in progress", Duration.ZERO);
-            playCluster(extent.requests / 4 + 1);
+        sendEachRequestType(singleNode, "");
+        generateLoad(singleNode, "", agentTrainingScope.requests);
+        if (agentTrainingScope != AgentTrainingScope.NODE) {
+            singleNode.stop("the warm-up run is in progress", Duration.ZERO);
+            runCluster(agentTrainingScope.requests / 4 + 1);
         }
     }
 
-    private void playCluster(int requests)
+    private void runCluster(int requests)
             throws IOException, InterruptedException, InvalidConfigException, StartRefusedException {
         writeCredentials();
         String secret = UUID.randomUUID().toString();
@@ -94,55 +94,55 @@ final class TrainingRun {
         String token = "";
         for (int number = 1; number <= MEMBERS; number++) {
             LoadedConfig config =
-                    member("node" + number, secret, members.stream().findFirst());
+                    memberConfig("node" + number, secret, members.stream().findFirst());
             token = Agent.jwts(config.config()).sign("rehearsal", Role.ADMIN, Duration.ofDays(1));
-            HistoryRecorder chronicle =
+            HistoryRecorder historyRecorder =
                     new HistoryRecorder(config.config().storage().dataDir(), Optional.empty());
-            members.add(Agent.start(config, false, build, chronicle, fatal));
-            require(members.get(number - 1), token, "GET /ready", "");
+            members.add(Agent.start(config, false, build, historyRecorder, onFatalError));
+            sendUntilSuccess(members.get(number - 1), token, "GET /ready", "");
         }
         Agent first = members.get(0);
-        everything(members.get(1), token);
-        load(first, token, requests);
-        require(first, token, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
-        load(first, token, requests / 2 + 1); // which now forwards
+        sendEachRequestType(members.get(1), token);
+        generateLoad(first, token, requests);
+        sendUntilSuccess(first, token, "POST /cluster/transfer", "{\"node_id\":\"node2\"}");
+        generateLoad(first, token, requests / 2 + 1); // which now forwards
     }
 
     /** Each kind of request that programs and monitors send, once. */
-    private static void everything(Agent agent, String token) throws IOException {
-        require(agent, token, "PUT /keys/key", VALUE);
-        require(agent, token, "GET /keys/key?wait=1s", "");
-        require(agent, token, "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"key\"}]}");
+    private static void sendEachRequestType(Agent agent, String token) throws IOException {
+        sendUntilSuccess(agent, token, "PUT /keys/key", VALUE);
+        sendUntilSuccess(agent, token, "GET /keys/key?wait=1s", "");
+        sendUntilSuccess(agent, token, "POST /batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"key\"}]}");
         String session = Json.mapper()
-                .readTree(require(agent, token, "POST /sessions?ttl=10m", ""))
+                .readTree(sendUntilSuccess(agent, token, "POST /sessions?ttl=10m", ""))
                 .path("session")
                 .asText();
-        require(agent, token, "PUT /sessions?session=" + session, "");
-        require(agent, token, "DELETE /sessions?session=" + session, "");
-        require(agent, token, "POST /admin/snapshot", "");
-        for (String page : PAGES) {
-            require(agent, token, "GET " + page, "");
+        sendUntilSuccess(agent, token, "PUT /sessions?session=" + session, "");
+        sendUntilSuccess(agent, token, "DELETE /sessions?session=" + session, "");
+        sendUntilSuccess(agent, token, "POST /admin/snapshot", "");
+        for (String path : GET_PATHS) {
+            sendUntilSuccess(agent, token, "GET " + path, "");
         }
     }
 
     /** Asks until it succeeds. @return the body of the answer */
-    private static String require(Agent agent, String token, String request, String body) throws IOException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private static String sendUntilSuccess(Agent agent, String token, String request, String body) throws IOException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try (LoopbackClient client = new LoopbackClient(agent.port(), token)) {
-                LoopbackResponse answer = client.send(request, body);
-                if (answer.isSuccess()) {
-                    return answer.body();
+                LoopbackResponse response = client.send(request, body);
+                if (response.isSuccess()) {
+                    return response.body();
                 }
-                if (answer.status() / 100 == 4 && answer.status() != 409 || System.nanoTime() - end > 0) {
-                    throw new IOException(request + " returned " + answer.status() + " " + answer.body());
+                if (response.status() / 100 == 4 && response.status() != 409 || System.nanoTime() - deadline > 0) {
+                    throw new IOException(request + " returned " + response.status() + " " + response.body());
                 }
             }
-            AgentProcess.sleep(ASK_AGAIN);
+            AgentProcess.sleep(RETRY_DELAY);
         }
     }
 
-    private static void load(Agent agent, String token, int requests) throws IOException, InterruptedException {
+    private static void generateLoad(Agent agent, String token, int requests) throws IOException, InterruptedException {
         Callable<Void> client = () -> {
             try (LoopbackClient connection = new LoopbackClient(agent.port(), token)) {
                 for (int sent = 0; sent * CLIENTS < requests; sent++) {
@@ -156,7 +156,7 @@ final class TrainingRun {
             }
             return null;
         };
-        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS, DaemonThreads.named("raftkv-rehearsal"));
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS, DaemonThreads.factory("raftkv-rehearsal"));
         try {
             for (Future<Void> done : threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
                 done.get();
@@ -178,11 +178,11 @@ final class TrainingRun {
         Files.writeString(directory.resolve("ca.pem"), PemFiles.text(authority.certificate()));
         Files.writeString(
                 directory.resolve("node.pem"),
-                maker.node(authority, "node", List.of(LOOPBACK)).pem());
+                maker.issueNode(authority, "node", List.of(LOOPBACK)).pem());
     }
 
     /** Neither the environment nor a file has a say: they describe this machine's real node. */
-    private LoadedConfig member(String id, String secret, Optional<Agent> founder)
+    private LoadedConfig memberConfig(String id, String secret, Optional<Agent> bootstrapNode)
             throws IOException, InvalidConfigException {
         Map<String, String> settings = new HashMap<>();
         settings.put("server.http_addr", freeAddress());
@@ -194,7 +194,7 @@ final class TrainingRun {
         settings.put("raft.node_id", id);
         settings.put("raft.raft_addr", freeAddress());
         settings.put("raft.election_timeout", "500ms");
-        founder.ifPresentOrElse(
+        bootstrapNode.ifPresentOrElse(
                 agent -> settings.put("raft.join_addr", "https://" + LOOPBACK + ":" + agent.port()),
                 () -> settings.put("raft.bootstrap", "true"));
         settings.put("auth.enabled", "true");

@@ -20,13 +20,13 @@ public final class HistogramCounts {
     }
 
     /** @param other with the same buckets, or {@link #NONE} */
-    public HistogramCounts and(HistogramCounts other) {
-        return with(other, 1);
+    public HistogramCounts plus(HistogramCounts other) {
+        return combine(other, 1);
     }
 
     /** @param earlier of the same histogram, or {@link #NONE} */
     public HistogramCounts since(HistogramCounts earlier) {
-        return with(earlier, -1);
+        return combine(earlier, -1);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class HistogramCounts {
         return 0;
     }
 
-    private HistogramCounts with(HistogramCounts other, int sign) {
+    private HistogramCounts combine(HistogramCounts other, int sign) {
         long[] result = counts.clone();
         for (int i = 0; i < Math.min(counts.length, other.counts.length); i++) {
             result[i] += sign * other.counts[i];

@@ -15,11 +15,11 @@ final class HistogramFamily extends CatalogCollector {
         super(definition);
     }
 
-    AdderHistogram with(HistogramBuckets buckets, String... labelValues) {
+    AdderHistogram getOrCreate(HistogramBuckets buckets, String... labelValues) {
         return histograms.computeIfAbsent(labels(labelValues), ignored -> buckets.histogram());
     }
 
-    HistogramCounts observed(String... labelValues) {
+    HistogramCounts bucketCounts(String... labelValues) {
         AdderHistogram histogram = histograms.get(labels(labelValues));
         return new HistogramCounts(
                 histogram.bounds,

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Requests, by route. */
 public final class HttpMetrics {
-    static final String[] CLASSES = {"2xx", "3xx", "4xx", "5xx"};
+    static final String[] STATUS_CLASSES = {"2xx", "3xx", "4xx", "5xx"};
     private static final String UNMATCHED = "unmatched";
 
     private final Metrics metrics;
@@ -34,9 +34,9 @@ public final class HttpMetrics {
 
     /** Registers a route, every series at 0. */
     public RouteMeter route(String method, String template) {
-        LongAdder[] byClass = new LongAdder[CLASSES.length];
-        for (int i = 0; i < CLASSES.length; i++) {
-            byClass[i] = metrics.counter(MetricsCatalog.HTTP_REQUESTS, method, template, CLASSES[i]);
+        LongAdder[] byClass = new LongAdder[STATUS_CLASSES.length];
+        for (int i = 0; i < STATUS_CLASSES.length; i++) {
+            byClass[i] = metrics.counter(MetricsCatalog.HTTP_REQUESTS, method, template, STATUS_CLASSES[i]);
         }
         return new RouteMeter(
                 byClass,

@@ -39,9 +39,9 @@ public final class Metrics {
     private final Map<MetricsCatalog, HistogramFamily> histograms = new EnumMap<>(MetricsCatalog.class);
 
     // Micrometer refers to the objects behind function counters weakly: somebody must hold them.
-    private final Collection<Object> held = new ConcurrentLinkedQueue<>();
+    private final Collection<Object> strongReferences = new ConcurrentLinkedQueue<>();
 
-    private final UsageCounters tally = new UsageCounters();
+    private final UsageCounters usage = new UsageCounters();
     private final WalMetrics wal;
     private final SnapshotMetrics snapshots;
     private final RaftMetrics raft;
@@ -79,26 +79,26 @@ public final class Metrics {
         return raft;
     }
 
-    public UsageCounters tally() {
-        return tally;
+    public UsageCounters usage() {
+        return usage;
     }
 
     /** What a histogram holds now. */
-    public synchronized HistogramCounts observed(MetricsCatalog metric, String... labelValues) {
-        return histograms.get(metric).observed(labelValues);
+    public synchronized HistogramCounts bucketCounts(MetricsCatalog metric, String... labelValues) {
+        return histograms.get(metric).bucketCounts(labelValues);
     }
 
     /** A counter, at 0. */
     public LongAdder counter(MetricsCatalog metric, String... labelValues) {
         LongAdder adder = new LongAdder();
-        held.add(adder);
+        strongReferences.add(adder);
         counter(metric, adder::sum, labelValues);
         return adder;
     }
 
     /** A counter whose value is kept elsewhere. */
     public void counter(MetricsCatalog metric, LongSupplier value, String... labelValues) {
-        held.add(value);
+        strongReferences.add(value);
         FunctionCounter.builder(metric.metric(), value, LongSupplier::getAsLong)
                 .description(metric.help())
                 .tags(tags(metric, PrometheusMetricKind.COUNTER, labelValues))
@@ -127,7 +127,7 @@ public final class Metrics {
             histograms.put(metric, family);
             prometheus.register(family);
         }
-        return family.with(buckets, labelValues);
+        return family.getOrCreate(buckets, labelValues);
     }
 
     private static Tags tags(MetricsCatalog metric, PrometheusMetricKind kind, String... values) {

@@ -21,12 +21,12 @@ public final class RaftMetrics {
     private final LongAdder pending = new LongAdder();
     private final LongAdder committed;
     private final LongAdder failed;
-    private final Map<ProposalFailure, LongAdder> failedBy = new EnumMap<>(ProposalFailure.class);
+    private final Map<ProposalFailure, LongAdder> failuresByReason = new EnumMap<>(ProposalFailure.class);
     private final AdderHistogram commit;
     private final AdderHistogram apply;
     private final AdderHistogram readIndex;
     private volatile boolean diverged;
-    private volatile double hungSeconds;
+    private volatile double lastHangSeconds;
 
     RaftMetrics(Metrics metrics) {
         leaderChanges = metrics.counter(MetricsCatalog.RAFT_LEADER_CHANGES);
@@ -35,7 +35,7 @@ public final class RaftMetrics {
         failed = metrics.counter(MetricsCatalog.RAFT_PROPOSALS, "failed");
         for (ProposalFailure failure : ProposalFailure.values()) {
             String label = failure.name().toLowerCase(Locale.ROOT);
-            failedBy.put(failure, metrics.counter(MetricsCatalog.RAFT_PROPOSALS_FAILED, label));
+            failuresByReason.put(failure, metrics.counter(MetricsCatalog.RAFT_PROPOSALS_FAILED, label));
         }
         commit = metrics.histogram(MetricsCatalog.RAFT_COMMIT_DURATION, HistogramBuckets.LATENCY);
         apply = metrics.histogram(MetricsCatalog.RAFT_APPLY_DURATION, HistogramBuckets.LATENCY);
@@ -43,12 +43,12 @@ public final class RaftMetrics {
         metrics.gauge(MetricsCatalog.RAFT_RECENT_LEADER_CHANGES, this::countRecentLeaderChanges);
         metrics.gauge(MetricsCatalog.RAFT_PROPOSALS_PENDING, pending::sum);
         metrics.gauge(MetricsCatalog.REPLICA_DIVERGENCE, () -> diverged ? 1 : 0);
-        metrics.gauge(MetricsCatalog.HANG, () -> hungSeconds);
+        metrics.gauge(MetricsCatalog.HANG, () -> lastHangSeconds);
     }
 
     /** @param epochSeconds when an earlier process of this node ended itself because it hung; 0 if none has */
-    public void hung(double epochSeconds) {
-        hungSeconds = epochSeconds;
+    public void setLastHangTime(double epochSeconds) {
+        lastHangSeconds = epochSeconds;
     }
 
     public void leaderChanged() {
@@ -90,18 +90,18 @@ public final class RaftMetrics {
     public void failed(ProposalFailure failure) {
         pending.decrement();
         failed.increment();
-        failedBy.get(failure).increment();
+        failuresByReason.get(failure).increment();
     }
 
-    public void commitTook(long nanos) {
+    public void recordCommitLatency(long nanos) {
         commit.observe(nanos);
     }
 
-    public void applyTook(long nanos) {
+    public void recordApplyLatency(long nanos) {
         apply.observe(nanos);
     }
 
-    public void readIndexTook(long nanos) {
+    public void recordReadIndexLatency(long nanos) {
         readIndex.observe(nanos);
     }
 

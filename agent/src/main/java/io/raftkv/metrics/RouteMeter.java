@@ -18,7 +18,7 @@ public final class RouteMeter {
     /** A request that took as long as its client wanted: its time and size say nothing about the node. */
     public void finished(int status) {
         // Not an answer at all, such as a connection lost before one: the server did not deliver.
-        int statusClass = status >= 200 && status < 600 ? status / 100 - 2 : HttpMetrics.CLASSES.length - 1;
+        int statusClass = status >= 200 && status < 600 ? status / 100 - 2 : HttpMetrics.STATUS_CLASSES.length - 1;
         byClass[statusClass].increment();
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Snapshots made and installed. */
 public final class SnapshotMetrics {
-    private final Map<SnapshotTrigger, LongAdder> made = new EnumMap<>(SnapshotTrigger.class);
+    private final Map<SnapshotTrigger, LongAdder> created = new EnumMap<>(SnapshotTrigger.class);
     private final Map<SnapshotTrigger, LongAdder> failed = new EnumMap<>(SnapshotTrigger.class);
     private final AdderHistogram duration;
     private final LongAdder received;
@@ -19,7 +19,7 @@ public final class SnapshotMetrics {
     SnapshotMetrics(Metrics metrics) {
         for (SnapshotTrigger trigger : SnapshotTrigger.values()) {
             String label = trigger.name().toLowerCase(Locale.ROOT);
-            made.put(trigger, metrics.counter(MetricsCatalog.SNAPSHOTS, "success", label));
+            created.put(trigger, metrics.counter(MetricsCatalog.SNAPSHOTS, "success", label));
             failed.put(trigger, metrics.counter(MetricsCatalog.SNAPSHOTS, "failure", label));
         }
         duration = metrics.histogram(MetricsCatalog.SNAPSHOT_DURATION, HistogramBuckets.LONG);
@@ -29,8 +29,8 @@ public final class SnapshotMetrics {
         metrics.gauge(MetricsCatalog.SNAPSHOT_LAST_FAILURE, () -> lastFailureMillis.get() / 1000.0);
     }
 
-    public void made(SnapshotTrigger trigger, long nanos) {
-        made.get(trigger).increment();
+    public void created(SnapshotTrigger trigger, long nanos) {
+        created.get(trigger).increment();
         duration.observe(nanos);
     }
 
@@ -48,6 +48,6 @@ public final class SnapshotMetrics {
     /** The state was replaced by a snapshot from a leader. */
     public void installed() {
         received.increment();
-        made.get(SnapshotTrigger.INSTALL).increment();
+        created.get(SnapshotTrigger.INSTALL).increment();
     }
 }

@@ -16,7 +16,7 @@ public final class StorageMetrics {
     public StorageMetrics(Metrics metrics, boolean cacheEnabled) {
         for (StorageOperation operation : StorageOperation.values()) {
             Map<StorageOutcome, LongAdder> counters = new EnumMap<>(StorageOutcome.class);
-            for (StorageOutcome outcome : operation.possible) {
+            for (StorageOutcome outcome : operation.possibleOutcomes) {
                 if (outcome != StorageOutcome.CACHE_HIT || cacheEnabled) {
                     counters.put(
                             outcome,
@@ -31,7 +31,7 @@ public final class StorageMetrics {
         }
     }
 
-    public void done(StorageOperation operation, StorageOutcome outcome, long nanos) {
+    public void record(StorageOperation operation, StorageOutcome outcome, long nanos) {
         LongAdder counter = outcomes.get(operation).get(outcome);
         if (counter != null) {
             counter.increment();

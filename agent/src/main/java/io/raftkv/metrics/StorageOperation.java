@@ -12,9 +12,9 @@ public enum StorageOperation {
     CAS(StorageOutcome.SUCCESS, StorageOutcome.CONFLICT, StorageOutcome.ERROR),
     BATCH(StorageOutcome.SUCCESS, StorageOutcome.CONFLICT, StorageOutcome.ERROR);
 
-    final Set<StorageOutcome> possible;
+    final Set<StorageOutcome> possibleOutcomes;
 
     StorageOperation(StorageOutcome first, StorageOutcome... others) {
-        this.possible = EnumSet.of(first, others);
+        this.possibleOutcomes = EnumSet.of(first, others);
     }
 }

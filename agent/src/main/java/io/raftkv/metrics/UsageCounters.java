@@ -18,12 +18,12 @@ public record UsageCounters(
     }
 
     /** @param status of the answer to a client */
-    public void answered(int status, boolean forKeys) {
+    public void recordResponse(int status, boolean dataRequest) {
         if (status == 401 || status == 403) {
             denials.increment();
-        } else if (forKeys && (status == 429 || status == 501 || status == 503 || status == 507)) {
+        } else if (dataRequest && (status == 429 || status == 501 || status == 503 || status == 507)) {
             refusals.increment();
-        } else if (forKeys && status >= 500) {
+        } else if (dataRequest && status >= 500) {
             errors.increment();
         }
     }

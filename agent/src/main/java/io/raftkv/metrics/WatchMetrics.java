@@ -28,13 +28,13 @@ public final class WatchMetrics {
         }
     }
 
-    public void streamBegan() {
+    public void streamStarted() {
         streams.incrementAndGet();
     }
 
-    public void streamEnded(StreamEndReason why) {
+    public void streamEnded(StreamEndReason reason) {
         streams.decrementAndGet();
-        ended.get(why).increment();
+        ended.get(reason).increment();
     }
 
     /** @param dueNanos {@link System#nanoTime} since which the first of these changes could have been sent */

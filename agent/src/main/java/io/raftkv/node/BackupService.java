@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * entry applied here, which is committed. Nothing is copied; the files are only kept from being deleted.
  */
 public final class BackupService {
-    private static final Duration SNAPSHOT_TIME = Duration.ofMinutes(10);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
 
     private final NodeIdentity self;
     private final Path dataDirectory;
@@ -52,7 +52,7 @@ public final class BackupService {
     private final Supplier<StateHeader> state;
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
     private final ServingGate gate;
-    private final LeaderTracker leadership;
+    private final LeaderTracker leaderTracker;
     private final DiskReserve reserve;
     private final Duration requestTimeout;
 
@@ -62,7 +62,7 @@ public final class BackupService {
             Supplier<StateHeader> state,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot,
             ServingGate gate,
-            LeaderTracker leadership,
+            LeaderTracker leaderTracker,
             DiskReserve reserve) {
         this.self = parts.self();
         this.dataDirectory = parts.config().storage().dataDir();
@@ -73,79 +73,80 @@ public final class BackupService {
         this.state = state;
         this.newestSnapshot = newestSnapshot;
         this.gate = gate;
-        this.leadership = leadership;
+        this.leaderTracker = leaderTracker;
         this.reserve = reserve;
         this.requestTimeout = parts.config().limits().requestTimeout();
     }
 
     /** See {@link NodeService#backup}. */
-    OutgoingBackup prepare(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
+    OutgoingBackup prepare(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException {
         requireReady(consistency);
-        return continued.isPresent() ? continuation(continued.get()) : alone();
+        return parent.isPresent() ? prepareIncremental(parent.get()) : prepareFull();
     }
 
-    /** See {@link NodeService#pastBackup}. */
-    OutgoingBackup preparePast(ReadConsistency consistency) throws IOException {
+    /** See {@link NodeService#backupFromOldest}. */
+    OutgoingBackup prepareFromOldest(ReadConsistency consistency) throws IOException {
         requireReady(consistency);
-        LogHold log = wal.hold(1);
-        SnapshotHold files = null;
+        LogHold logHold = wal.hold(1);
+        SnapshotHold snapshotHold = null;
         try {
             StateHeader end = state.get();
             awaitLog(end);
             long first = wal.firstIndex();
             if (first == 1) {
-                return held(BackupStart.Continuation.ofNothing(self.clusterId(), end.stampMillis()), end, log, null);
+                return pinnedBackup(
+                        BackupStart.Continuation.fromLogStart(self.clusterId(), end.stampMillis()), end, logHold, null);
             }
             Optional<HeldSnapshot> oldest = snapshots.holdLowest(first - 1);
             if (oldest.isPresent()) {
-                files = oldest.get().hold();
+                snapshotHold = oldest.get().hold();
                 BackupStart start =
                         new BackupStart.Snapshot(oldest.get().snapshot().directory());
-                return held(start, end, log, files);
+                return pinnedBackup(start, end, logHold, snapshotHold);
             }
         } catch (IOException | RuntimeException e) {
-            release(log, files);
+            release(logHold, snapshotHold);
             throw e;
         }
-        log.close();
-        return alone();
+        logHold.close();
+        return prepareFull();
     }
 
     private void requireReady(ReadConsistency consistency) {
-        requireSound();
+        requireTrustedData();
         if (engine.status().role() == EngineRole.INACTIVE) {
-            throw gate.refusal()
+            throw gate.rejection()
                     .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running"));
         }
         if (consistency == ReadConsistency.LINEARIZABLE) {
-            confirm();
+            awaitReadBarrier();
         }
     }
 
-    private OutgoingBackup alone() throws IOException {
+    private OutgoingBackup prepareFull() throws IOException {
         // The backup starts from the newest snapshot or a later one, so the log after it must not be deleted in the
         // meantime.
         long snapshotIndexMin = newestSnapshot
                 .get()
                 .map(newest -> newest.manifest().index())
                 .orElseGet(() -> engine.status().appliedIndex());
-        LogHold log = wal.hold(snapshotIndexMin + 1);
-        SnapshotHold files = null;
+        LogHold logHold = wal.hold(snapshotIndexMin + 1);
+        SnapshotHold snapshotHold = null;
         try {
             PublishedSnapshot snapshot = snapshot();
-            files = snapshots.hold(snapshot);
+            snapshotHold = snapshots.hold(snapshot);
             StateHeader end = state.get();
             if (end.applied().index() > snapshot.manifest().index()) {
                 awaitLog(end);
             }
-            return held(new BackupStart.Snapshot(snapshot.directory()), end, log, files);
+            return pinnedBackup(new BackupStart.Snapshot(snapshot.directory()), end, logHold, snapshotHold);
         } catch (IOException | RuntimeException e) {
-            release(log, files);
+            release(logHold, snapshotHold);
             throw e;
         }
     }
 
-    private OutgoingBackup continuation(ParentBackup parent) throws IOException {
+    private OutgoingBackup prepareIncremental(ParentBackup parent) throws IOException {
         if (!parent.clusterId().equals(self.clusterId()) || parent.epoch() != self.epoch()) {
             throw cannotContinue(
                     parent,
@@ -154,7 +155,7 @@ public final class BackupService {
         }
         LogPosition last = parent.last();
         // Kept before it is examined, so that nothing is deleted in between.
-        LogHold log = wal.hold(last.index());
+        LogHold logHold = wal.hold(last.index());
         try {
             StateHeader end = state.get();
             if (end.applied().index() < last.index()) {
@@ -167,9 +168,9 @@ public final class BackupService {
             requireSameHistory(parent);
             BackupStart start = new BackupStart.Continuation(
                     parent.name(), parent.clusterId(), parent.epoch(), last, end.stampMillis());
-            return held(start, end, log, null);
+            return pinnedBackup(start, end, logHold, null);
         } catch (IOException | RuntimeException e) {
-            release(log, null);
+            release(logHold, null);
             throw e;
         }
     }
@@ -219,57 +220,59 @@ public final class BackupService {
     }
 
     /** @param end read at once, so that hash and count are those of the index */
-    private PinnedBackup held(BackupStart start, StateHeader end, LogHold log, SnapshotHold files) throws IOException {
+    private PinnedBackup pinnedBackup(BackupStart start, StateHeader end, LogHold logHold, SnapshotHold snapshotHold)
+            throws IOException {
         BackupSource source = new BackupSource(
                 start,
                 dataDirectory,
                 new ArchivedState(
                         end.applied().index(), end.keyCount(), end.hash().toHex()),
                 self.nodeId() + " raftkv-agent/" + self.version());
-        return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), log, files);
+        return new PinnedBackup(PreparedBackup.of(disk, source, Instant.now()), logHold, snapshotHold);
     }
 
     /** A starting node may still learn that it must not serve. A draining node knows everything already. */
-    private void requireSound() {
+    private void requireTrustedData() {
         if (gate.isClosed(NotServingReason.STARTING)) {
-            throw gate.refusal().orElseThrow();
+            throw gate.rejection().orElseThrow();
         }
-        Optional<ApiException> refusal = gate.faultRefusal();
+        Optional<ApiException> refusal = gate.faultRejection();
         if (refusal.isPresent()) {
             throw refusal.get();
         }
     }
 
     /** A client that is slow for hours must not fill the disk of the node. */
-    private void requireRoom(LogHold log) {
-        if (reserve.isLow() && log.keptBytes() > 0) {
+    private void requireDiskSpace(LogHold logHold) {
+        if (reserve.isLow() && logHold.retainedBytes() > 0) {
             throw new ApiException(
                     ErrorCode.NO_SPACE,
-                    "the backup was canceled: the data disk is getting full, and the backup kept " + log.keptBytes()
+                    "the backup was canceled: the data disk is getting full, and the backup kept "
+                            + logHold.retainedBytes()
                             + " bytes of log from being deleted. Download it faster, or from another node");
         }
     }
 
     /** When this returns, everything that was acknowledged before is applied here. */
-    private void confirm() {
-        await(new ReadBarrier(engine, requestTimeout).pass(), requestTimeout, leadership::readFailure);
+    private void awaitReadBarrier() {
+        await(new ReadBarrier(engine, requestTimeout).await(), requestTimeout, leaderTracker::readFailure);
     }
 
     private PublishedSnapshot snapshot() {
-        await(engine.snapshotBesideTransfers(), SNAPSHOT_TIME, ManualSnapshots::notMade);
+        await(engine.snapshotPreservingTransfers(), SNAPSHOT_TIMEOUT, ManualSnapshots::creationError);
         return newestSnapshot
                 .get()
                 .orElseThrow(() -> new ApiException(ErrorCode.INTERNAL, "the new snapshot cannot be found"));
     }
 
     private static <T> T await(
-            CompletableFuture<T> future, Duration limit, Function<Throwable, ApiException> explanation) {
+            CompletableFuture<T> future, Duration timeout, Function<Throwable, ApiException> errorMapper) {
         try {
-            return future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw explanation.apply(e.getCause());
+            throw errorMapper.apply(e.getCause());
         } catch (TimeoutException e) {
-            throw explanation.apply(e);
+            throw errorMapper.apply(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
@@ -285,10 +288,10 @@ public final class BackupService {
         }
     }
 
-    private static void release(LogHold log, SnapshotHold files) {
-        log.close();
-        if (files != null) {
-            files.close();
+    private static void release(LogHold logHold, SnapshotHold snapshotHold) {
+        logHold.close();
+        if (snapshotHold != null) {
+            snapshotHold.close();
         }
     }
 
@@ -297,10 +300,10 @@ public final class BackupService {
         private final LogHold log;
         private final SnapshotHold files;
 
-        PinnedBackup(PreparedBackup prepared, LogHold log, SnapshotHold files) {
+        PinnedBackup(PreparedBackup prepared, LogHold logHold, SnapshotHold snapshotHold) {
             this.prepared = prepared;
-            this.log = log;
-            this.files = files;
+            this.log = logHold;
+            this.files = snapshotHold;
         }
 
         @Override
@@ -321,14 +324,15 @@ public final class BackupService {
         @Override
         public void writeTo(OutputStream target) throws IOException {
             // Checked again just before the end mark, so that a fenced node never completes an archive.
-            BackupThrottle pace = BackupThrottle.of(() -> state.get().applied().index());
+            BackupThrottle throttle =
+                    BackupThrottle.of(() -> state.get().applied().index());
             prepared.writeTo(target, (done, total) -> {
-                long pauseNanos = pace.pauseNanos();
-                if (reserve.hasPlenty()) {
+                long pauseNanos = throttle.pauseNanos();
+                if (reserve.hasHeadroom()) {
                     pause(pauseNanos);
                 }
-                requireSound();
-                requireRoom(log);
+                requireTrustedData();
+                requireDiskSpace(log);
             });
         }
 
@@ -344,17 +348,17 @@ public final class BackupService {
      */
     static final class BackupThrottle {
         /** Share of all processors together. */
-        private static final double SHARE = 0.05;
+        private static final double CPU_SHARE = 0.05;
         /** Shorter intervals would miss that somebody writes. */
-        private static final long LOOK_NANOS = 10_000_000;
+        private static final long CHECK_INTERVAL_NANOS = 10_000_000;
 
-        private final double processors;
+        private final double cpus;
         private final LongSupplier appliedIndex;
-        private final LongSupplier workedNanos;
+        private final LongSupplier cpuNanos;
         private final LongSupplier clock;
-        private long indexSeen;
-        private long workedBefore;
-        private long begun;
+        private long startIndex;
+        private long startCpuNanos;
+        private long startNanos;
 
         /** For work of the thread that makes it. */
         static BackupThrottle of(LongSupplier appliedIndex) {
@@ -365,32 +369,32 @@ public final class BackupService {
                     System::nanoTime);
         }
 
-        /** @param workedNanos processor time that the backup has taken so far */
-        BackupThrottle(int processors, LongSupplier appliedIndex, LongSupplier workedNanos, LongSupplier clock) {
-            this.processors = processors;
+        /** @param cpuNanos processor time that the backup has taken so far */
+        BackupThrottle(int cpus, LongSupplier appliedIndex, LongSupplier cpuNanos, LongSupplier clock) {
+            this.cpus = cpus;
             this.appliedIndex = appliedIndex;
-            this.workedNanos = workedNanos;
+            this.cpuNanos = cpuNanos;
             this.clock = clock;
-            begin();
+            startInterval();
         }
 
-        private void begin() {
-            indexSeen = appliedIndex.getAsLong();
-            workedBefore = workedNanos.getAsLong();
-            begun = clock.getAsLong();
+        private void startInterval() {
+            startIndex = appliedIndex.getAsLong();
+            startCpuNanos = cpuNanos.getAsLong();
+            startNanos = clock.getAsLong();
         }
 
         /** Called between two pieces. The caller sleeps for the returned time before the next one. */
         long pauseNanos() {
-            long worked = workedNanos.getAsLong() - workedBefore;
-            if (worked < LOOK_NANOS) {
+            long usedCpuNanos = cpuNanos.getAsLong() - startCpuNanos;
+            if (usedCpuNanos < CHECK_INTERVAL_NANOS) {
                 return 0;
             }
-            boolean written = appliedIndex.getAsLong() != indexSeen;
-            long due = (long) (worked / (SHARE * processors)) - (clock.getAsLong() - begun);
+            boolean written = appliedIndex.getAsLong() != startIndex;
+            long due = (long) (usedCpuNanos / (CPU_SHARE * cpus)) - (clock.getAsLong() - startNanos);
             long pause = written ? Math.max(0, due) : 0;
-            begin();
-            begun += pause;
+            startInterval();
+            startNanos += pause;
             return pause;
         }
     }

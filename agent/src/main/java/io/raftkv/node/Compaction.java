@@ -47,7 +47,7 @@ final class Compaction {
             deleteBeforeNewestSnapshot();
         }
         // A follower must first apply every delete that was acknowledged before the request.
-        new ReadBarrier(engine, ENTRY_TIMEOUT).pass().join();
+        new ReadBarrier(engine, ENTRY_TIMEOUT).await().join();
         long lastOldIndex = appliedIndex();
         compactInRounds();
         return new CompactResponse(
@@ -55,7 +55,7 @@ final class Compaction {
                 freeBefore,
                 freeBytes(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
-                leftovers(lastOldIndex).orElse(null));
+                describeRetainedData(lastOldIndex).orElse(null));
     }
 
     private void compactInRounds() throws IOException, InterruptedException {
@@ -83,9 +83,9 @@ final class Compaction {
      */
     private void awaitEntryInNewSegment() throws InterruptedException {
         long lastIndex = wal.endSegment();
-        long known = Math.max(lastIndex, appliedIndex());
+        long startIndex = Math.max(lastIndex, appliedIndex());
         long deadline = System.nanoTime() + ENTRY_TIMEOUT.toNanos();
-        while (Math.min(wal.lastIndex(), appliedIndex()) <= known) {
+        while (Math.min(wal.lastIndex(), appliedIndex()) <= startIndex) {
             if (System.nanoTime() - deadline > 0) {
                 throw new ApiException(
                         ErrorCode.CONFLICT,
@@ -112,11 +112,11 @@ final class Compaction {
         }
     }
 
-    private Optional<String> leftovers(long lastOldIndex) throws IOException {
+    private Optional<String> describeRetainedData(long lastOldIndex) throws IOException {
         if (!parts.config().wal().compactionEnabled()) {
             return Optional.of("the WAL still holds deleted values, because wal.compaction_enabled is false");
         }
-        if (wal.firstIndex() <= lastOldIndex || parts.snapshots().found().size() > 1) {
+        if (wal.firstIndex() <= lastOldIndex || parts.snapshots().candidates().size() > 1) {
             return Optional.of("an older snapshot or WAL segment was kept, because it is in use or corrupt");
         }
         return Optional.empty();

@@ -15,56 +15,56 @@ import org.slf4j.LoggerFactory;
  * Notices that somebody has deleted this node's files, or put others in their place, while it runs. Nothing fails then:
  * the process goes on with files that have no name any more, and all of it is gone when it ends. So it looks at what is
  * found under the names. If the others are safe without it, the node leaves the cluster. Else it stays and votes, because
- * what it has open may be the last copy, but takes no more that could be lost with it. {@link #look} is called about once
+ * what it has open may be the last copy, but takes no more that could be lost with it. {@link #check} is called about once
  * a second.
  */
 final class DataDirMonitor {
     /** The log has no file for a moment while it starts over. */
-    private static final int LOOKS_FOR_PROOF = 2;
+    private static final int CHECKS_TO_CONFIRM = 2;
     /** Others whose files went at the same moment have to notice first, or all would leave together. */
-    private static final int LOOKS_BETWEEN_QUESTIONS = 3;
+    private static final int CHECKS_BETWEEN_PEER_QUERIES = 3;
 
     private static final Logger log = LoggerFactory.getLogger(DataDirMonitor.class);
 
     private final String nodeId;
     private final Path directory;
-    private final FileIdentityCheck names;
+    private final FileIdentityCheck fileCheck;
     private final BooleanSupplier safeWithoutThisNode;
     private final Consumer<HealthProblem> leave;
-    private int looksWithout;
-    private boolean left;
-    private volatile boolean proven;
+    private int failedChecks;
+    private boolean hasLeft;
+    private volatile boolean lossConfirmed;
     private volatile boolean engineStopped;
 
     /** What is found under the names of this node's files. */
     @FunctionalInterface
     interface FileIdentityCheck {
         /** @throws IOException when nobody can tell, which proves nothing */
-        boolean leadToOwnFiles() throws IOException;
+        boolean pathsReferToOwnFiles() throws IOException;
     }
 
     /** @param safeWithoutThisNode asks the others, and may take a second */
     DataDirMonitor(
             String nodeId,
             Path directory,
-            FileIdentityCheck names,
+            FileIdentityCheck fileCheck,
             BooleanSupplier safeWithoutThisNode,
             Consumer<HealthProblem> leave) {
         this.nodeId = nodeId;
         this.directory = directory;
-        this.names = names;
+        this.fileCheck = fileCheck;
         this.safeWithoutThisNode = safeWithoutThisNode;
         this.leave = leave;
     }
 
-    void look() {
-        if (left) {
+    void check() {
+        if (hasLeft) {
             return;
         }
-        if (proven) {
-            looksWithout++;
-            if (looksWithout % LOOKS_BETWEEN_QUESTIONS == 0 && safeWithoutThisNode.getAsBoolean()) {
-                left = true;
+        if (lossConfirmed) {
+            failedChecks++;
+            if (failedChecks % CHECKS_BETWEEN_PEER_QUERIES == 0 && safeWithoutThisNode.getAsBoolean()) {
+                hasLeft = true;
                 leave.accept(problem(
                         HealthProblem.FILES_DELETED,
                         "do not restart it: run raftkvctl replace " + nodeId
@@ -73,14 +73,14 @@ final class DataDirMonitor {
             return;
         }
         try {
-            looksWithout = !engineStopped && names.leadToOwnFiles() ? 0 : looksWithout + 1;
+            failedChecks = !engineStopped && fileCheck.pathsReferToOwnFiles() ? 0 : failedChecks + 1;
         } catch (IOException unknown) {
             log.debug("cannot check the node's data files reason={}", unknown.toString());
             return;
         }
-        if (looksWithout >= LOOKS_FOR_PROOF) {
-            looksWithout = 0;
-            proven = true;
+        if (failedChecks >= CHECKS_TO_CONFIRM) {
+            failedChecks = 0;
+            lossConfirmed = true;
             log.error("files deleted while the node is running directory={}", directory);
         }
     }
@@ -88,42 +88,42 @@ final class DataDirMonitor {
     /**
      * What to do with failures of the engine. Without its files it fails sooner or later: when the key space needs a new table,
      * or a snapshot has to be sent. To end the process then would lose what only it holds, and blame the disk. So only the engine
-     * stops, and {@link #look} goes on. Safe for any thread.
+     * stops, and {@link #check} goes on. Safe for any thread.
      *
-     * @param fatal gets every other failure, also one that missing files do not explain
+     * @param onFatalError gets every other failure, also one that missing files do not explain
      */
-    Consumer<Throwable> excusing(Consumer<Throwable> fatal, Runnable stopEngine) {
+    Consumer<Throwable> engineFailureHandler(Consumer<Throwable> onFatalError, Runnable stopEngine) {
         return failure -> {
-            if (explain(failure)) {
+            if (isCausedByMissingFiles(failure)) {
                 engineStopped = true;
                 stopEngine.run();
                 log.error("raft engine stopping because its files are missing error=\"{}\"", failure.toString());
             } else {
-                fatal.accept(failure);
+                onFatalError.accept(failure);
             }
         };
     }
 
-    private boolean explain(Throwable failure) {
+    private boolean isCausedByMissingFiles(Throwable failure) {
         if (failure instanceof Error
                 || failure instanceof EngineHangsException
-                || FsyncFailedException.isBehind(failure)) {
+                || FsyncFailedException.isCauseOf(failure)) {
             return false;
         }
         try {
-            return proven || engineStopped || !names.leadToOwnFiles();
+            return lossConfirmed || engineStopped || !fileCheck.pathsReferToOwnFiles();
         } catch (IOException unknown) {
             return false;
         }
     }
 
-    boolean areProven() {
-        return proven;
+    boolean isLossConfirmed() {
+        return lossConfirmed;
     }
 
     /** What to do while the node stays, because the others are not safe without it. */
     Optional<HealthProblem> problem() {
-        return proven && !left
+        return lossConfirmed && !hasLeft
                 ? Optional.of(problem(
                         HealthProblem.FILES_MISSING,
                         "do not restart it. Save its data: "

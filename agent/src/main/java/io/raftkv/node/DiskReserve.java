@@ -56,7 +56,7 @@ final class DiskReserve {
     }
 
     /** Whether work that frees space can wait. It can, as long as twice the reserve is free. */
-    boolean hasPlenty() {
+    boolean hasHeadroom() {
         return freeBytes / 2 >= reserveBytes;
     }
 
@@ -69,7 +69,7 @@ final class DiskReserve {
     }
 
     /** The error for a request that needs space; empty while there is room. */
-    public Optional<ApiException> refusal() {
+    public Optional<ApiException> rejection() {
         if (!isLow()) {
             return Optional.empty();
         }

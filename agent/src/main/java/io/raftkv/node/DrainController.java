@@ -23,15 +23,15 @@ final class DrainController {
     private final NodeIdentity self;
     private final ServingGate gate;
     private final LeadershipTransfer transfer;
-    private final LeaderExecutor duties;
-    private boolean asked;
+    private final LeaderExecutor leaderExecutor;
+    private boolean requested;
     private boolean stopping;
 
-    DrainController(NodeIdentity self, ServingGate gate, LeadershipTransfer transfer, LeaderExecutor duties) {
+    DrainController(NodeIdentity self, ServingGate gate, LeadershipTransfer transfer, LeaderExecutor leaderExecutor) {
         this.self = self;
         this.gate = gate;
         this.transfer = transfer;
-        this.duties = duties;
+        this.leaderExecutor = leaderExecutor;
     }
 
     /**
@@ -40,24 +40,24 @@ final class DrainController {
      */
     CompletableFuture<Void> begin() {
         synchronized (this) {
-            if (!asked) {
+            if (!requested) {
                 log.info("drain started");
             }
-            asked = true;
+            requested = true;
             gate.close(
                     NotServingReason.DRAINING,
                     new HealthProblem(
                             HealthProblem.DRAINING,
                             self.nodeId() + " is drained: use another node, or undrain this one"));
         }
-        return duties.submit(() -> {
-            tryToKeepLeadershipAway();
+        return leaderExecutor.submit(() -> {
+            tryYieldLeadership();
             return null;
         });
     }
 
     /** The process is about to stop: from now on, nothing opens the gate again. */
-    synchronized void forStop() {
+    synchronized void drainForShutdown() {
         stopping = true;
         gate.close(
                 NotServingReason.DRAINING,
@@ -69,29 +69,29 @@ final class DrainController {
         if (stopping) {
             throw new ApiException(ErrorCode.NOT_READY, self.nodeId() + " is stopping and cannot serve again");
         }
-        if (asked) {
+        if (requested) {
             log.info("drain ended");
         }
-        asked = false;
+        requested = false;
         gate.open(NotServingReason.DRAINING);
     }
 
     /** Called regularly by {@link LeaderExecutor}, because an election may bring leadership back here. */
-    void keepLeadershipAway() {
-        if (isAsked()) {
-            transfer.awayFromHere();
+    void yieldLeadership() {
+        if (isRequested()) {
+            transfer.transferToBestSuccessor();
         }
     }
 
-    private void tryToKeepLeadershipAway() {
+    private void tryYieldLeadership() {
         try {
-            keepLeadershipAway();
+            yieldLeadership();
         } catch (ApiException e) {
             log.warn("drain continues, but this node is still the leader reason={}", e.getMessage());
         }
     }
 
-    private synchronized boolean isAsked() {
-        return asked;
+    private synchronized boolean isRequested() {
+        return requested;
     }
 }

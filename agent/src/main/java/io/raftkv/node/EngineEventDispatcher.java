@@ -25,10 +25,10 @@ public final class EngineEventDispatcher implements EngineListener {
     private final Consumer<Throwable> fatal;
     private final CopyOnWriteArrayList<Consumer<Boolean>> leadershipListeners = new CopyOnWriteArrayList<>();
     /** 0 while this node does not lead. */
-    private volatile long leadsInTerm;
+    private volatile long leaderTerm;
 
     private volatile long revision;
-    private volatile Runnable newLeader = () -> {};
+    private volatile Runnable newLeaderListener = () -> {};
 
     EngineEventDispatcher(
             KeySpaceReader state,
@@ -58,28 +58,28 @@ public final class EngineEventDispatcher implements EngineListener {
      *     an earlier leadership
      */
     boolean leadsIn(long term) {
-        return leadsInTerm == term;
+        return leaderTerm == term;
     }
 
     /** The term in which this node was last told that it leads; 0 if it was told otherwise since. */
     long leadingTerm() {
-        return leadsInTerm;
+        return leaderTerm;
     }
 
     /** Hears {@code true} when leadership was gained and {@code false} when it was lost; and once now. */
     void onLeadership(Consumer<Boolean> listener) {
         leadershipListeners.add(listener);
-        listener.accept(leadsInTerm > 0);
+        listener.accept(leaderTerm > 0);
     }
 
     /** Hears from now on when this node has begun to lead, or to follow. */
     void onNewLeader(Runnable listener) {
-        newLeader = listener;
+        newLeaderListener = listener;
     }
 
     @Override
     public void leaderFound() {
-        newLeader.run();
+        newLeaderListener.run();
     }
 
     @Override
@@ -88,40 +88,40 @@ public final class EngineEventDispatcher implements EngineListener {
             if (key.space() == KeyNamespace.DATA) {
                 cache.applied(key.key(), value);
             } else {
-                records.forEach(followed -> followed.applied(key.key(), value));
+                records.forEach(subscriber -> subscriber.onApplied(key.key(), value));
             }
         });
         revision = run.header().revision();
         // Last: who is woken reads the new value, and a token that these entries revoked sees nothing of them.
-        watches.ifPresent(present -> present.applied(run.trail(), run.header()));
+        watches.ifPresent(present -> present.onApplied(run.trail(), run.header()));
     }
 
     @Override
     public void appended(long lastIndex) {
-        watches.ifPresent(present -> present.appended(lastIndex));
+        watches.ifPresent(present -> present.onAppended(lastIndex));
     }
 
     @Override
     public void stateReplaced(SnapshotManifest snapshot) {
-        cache.replaceAll();
-        records.forEach(followed -> followed.load(state));
+        cache.invalidateAll();
+        records.forEach(subscriber -> subscriber.load(state));
         revision = state.header().revision();
-        watches.ifPresent(present -> present.replaced(state.header()));
+        watches.ifPresent(present -> present.onStateReplaced(state.header()));
         listener.snapshotInstalled();
     }
 
     @Override
     public void leadershipGained(long term) {
-        leadsInTerm = term;
-        listener.leads(true, term);
+        leaderTerm = term;
+        listener.leadershipChanged(true, term);
         leadershipListeners.forEach(listener -> listener.accept(true));
-        newLeader.run();
+        newLeaderListener.run();
     }
 
     @Override
     public void leadershipLost(long term) {
-        leadsInTerm = 0;
-        listener.leads(false, term);
+        leaderTerm = 0;
+        listener.leadershipChanged(false, term);
         leadershipListeners.forEach(listener -> listener.accept(false));
     }
 

@@ -27,20 +27,20 @@ record ExpiryNodeAdapter(
         implements LeaderOperations {
 
     @Override
-    public Optional<ApiException> refusal() {
-        return gate.refusal().or(formats::refusal).or(leadership::notLeader);
+    public Optional<ApiException> rejection() {
+        return gate.rejection().or(formats::rejection).or(leadership::notLeader);
     }
 
     @Override
-    public Optional<ApiException> shortage() {
+    public Optional<ApiException> diskSpaceError() {
         return room.get();
     }
 
     /** A round succeeds on a follower too. It was this leader's if the node leads in the same term afterwards. */
     @Override
-    public CompletableFuture<?> confirm(long term) {
+    public CompletableFuture<?> confirmLeadership(long term) {
         return rounds.join().handle((index, failure) -> {
-            if (!engine.leadsIn(term)) {
+            if (!engine.isLeaderInTerm(term)) {
                 throw new NotLeaderException(Optional.empty());
             }
             if (failure != null) {
@@ -53,8 +53,8 @@ record ExpiryNodeAdapter(
     }
 
     @Override
-    public CompletableFuture<Boolean> raiseFormats(String caller) {
-        return formats.raise(caller);
+    public CompletableFuture<Boolean> upgradeFormats(String caller) {
+        return formats.enable(caller);
     }
 
     @Override

@@ -24,12 +24,12 @@ import java.util.Optional;
  */
 final class HashingState implements ReplicatedState {
     private final ReplicatedState state;
-    private final DivergenceDetector hashes;
+    private final DivergenceDetector divergenceDetector;
     private final long intervalEntries;
 
-    HashingState(ReplicatedState state, DivergenceDetector hashes, long intervalEntries) {
+    HashingState(ReplicatedState state, DivergenceDetector divergenceDetector, long intervalEntries) {
         this.state = state;
-        this.hashes = hashes;
+        this.divergenceDetector = divergenceDetector;
         this.intervalEntries = intervalEntries;
     }
 
@@ -40,15 +40,16 @@ final class HashingState implements ReplicatedState {
 
     @Override
     public ApplyResult apply(List<CommittedEntry> run) {
-        int cut = cutAfter(run);
-        if (cut < 0) {
+        int split = findSampleOffset(run);
+        if (split < 0) {
             return state.apply(run);
         }
-        ApplyResult first = state.apply(run.subList(0, cut + 1));
-        if (first.header().applied().equals(run.get(cut).position())) {
-            hashes.own(first.header().applied().index(), first.header().hash().toHex());
+        ApplyResult first = state.apply(run.subList(0, split + 1));
+        if (first.header().applied().equals(run.get(split).position())) {
+            divergenceDetector.localSample(
+                    first.header().applied().index(), first.header().hash().toHex());
         }
-        return cut + 1 == run.size() ? first : joined(first, apply(run.subList(cut + 1, run.size())));
+        return split + 1 == run.size() ? first : merge(first, apply(run.subList(split + 1, run.size())));
     }
 
     @Override
@@ -57,8 +58,8 @@ final class HashingState implements ReplicatedState {
     }
 
     @Override
-    public void noteMembership(Membership membership) {
-        state.noteMembership(membership);
+    public void recordMembership(Membership membership) {
+        state.recordMembership(membership);
     }
 
     @Override
@@ -76,7 +77,7 @@ final class HashingState implements ReplicatedState {
         return state.install(directory);
     }
 
-    private int cutAfter(List<CommittedEntry> run) {
+    private int findSampleOffset(List<CommittedEntry> run) {
         for (int i = 0; i < run.size(); i++) {
             if (run.get(i).position().index() % intervalEntries == 0) {
                 return i;
@@ -85,21 +86,21 @@ final class HashingState implements ReplicatedState {
         return -1;
     }
 
-    private static ApplyResult joined(ApplyResult first, ApplyResult second) {
-        ChangeSet changes = new ChangeSet();
+    private static ApplyResult merge(ApplyResult first, ApplyResult second) {
+        ChangeSet changeSet = new ChangeSet();
         for (ApplyResult part : List.of(first, second)) {
             part.changes().forEach((key, value) -> {
                 if (value == null) {
-                    changes.remove(key.space(), key.key());
+                    changeSet.remove(key.space(), key.key());
                 } else {
-                    changes.put(key.space(), key.key(), value);
+                    changeSet.put(key.space(), key.key(), value);
                 }
             });
         }
         List<List<CommandResult>> results = new ArrayList<>(first.results());
         results.addAll(second.results());
         AppliedChanges trail =
-                first.trail().followedBy(second.trail(), first.header().revision());
-        return new ApplyResult(results, changes, trail, second.header());
+                first.trail().concat(second.trail(), first.header().revision());
+        return new ApplyResult(results, changeSet, trail, second.header());
     }
 }

@@ -39,12 +39,12 @@ final class LocalNodeService implements NodeService {
     private final Supplier<StateHeader> state;
     private final ClusterView view;
     private final ServingGate gate;
-    private final DivergenceDetector hashes;
+    private final DivergenceDetector divergenceDetector;
     private final Supplier<List<HealthProblem>> storageProblems;
-    private final StatsCollector figures;
+    private final StatsCollector statsCollector;
     private final ManualSnapshots snapshots;
     private final BackupService backups;
-    private final DrainController draining;
+    private final DrainController drainController;
     private final SpaceReclaimer reclaimer;
     private final Supplier<VersionResponse> version;
 
@@ -54,12 +54,12 @@ final class LocalNodeService implements NodeService {
             Supplier<StateHeader> state,
             ClusterView view,
             ServingGate gate,
-            DivergenceDetector hashes,
+            DivergenceDetector divergenceDetector,
             Supplier<List<HealthProblem>> storageProblems,
-            StatsCollector figures,
+            StatsCollector statsCollector,
             ManualSnapshots snapshots,
             BackupService backups,
-            DrainController draining,
+            DrainController drainController,
             SpaceReclaimer reclaimer,
             Supplier<VersionResponse> version) {
         this.self = self;
@@ -67,12 +67,12 @@ final class LocalNodeService implements NodeService {
         this.state = state;
         this.view = view;
         this.gate = gate;
-        this.hashes = hashes;
+        this.divergenceDetector = divergenceDetector;
         this.storageProblems = storageProblems;
-        this.figures = figures;
+        this.statsCollector = statsCollector;
         this.snapshots = snapshots;
         this.backups = backups;
-        this.draining = draining;
+        this.drainController = drainController;
         this.reclaimer = reclaimer;
         this.version = version;
     }
@@ -85,11 +85,12 @@ final class LocalNodeService implements NodeService {
             problems.add(
                     new HealthProblem(HealthProblem.NO_LEADER, "no leader: reads and writes wait for an election"));
         }
-        hashes.alarm().ifPresent(problems::add);
+        divergenceDetector.alarm().ifPresent(problems::add);
         problems.addAll(storageProblems.get());
         // A fenced node's engine may still be on its way to its end.
-        boolean votes =
-                status.role().votes() && !gate.isFenced() && engine.diskStall().isEmpty();
+        boolean votes = status.role().isVoter()
+                && !gate.isFenced()
+                && engine.diskStall().isEmpty();
         return HealthResponse.of(problems.isEmpty() ? "healthy" : "degraded", self.nodeId(), problems, votes);
     }
 
@@ -103,12 +104,12 @@ final class LocalNodeService implements NodeService {
         if (status.role() != EngineRole.LEADER && engine.diskStall().isPresent()) {
             problems.add(new HealthProblem(HealthProblem.DISK_STALLED, "the data disk is stalled"));
         }
-        long behind = status.commitIndex() - status.appliedIndex();
-        if (behind > LAG_ENTRIES_MAX) {
+        long lag = status.commitIndex() - status.appliedIndex();
+        if (lag > LAG_ENTRIES_MAX) {
             problems.add(
-                    new HealthProblem(HealthProblem.CATCHING_UP, "catching up: " + behind + " entries still to apply"));
+                    new HealthProblem(HealthProblem.CATCHING_UP, "catching up: " + lag + " entries still to apply"));
         }
-        if (problems.isEmpty() && view.awaitsVote()) {
+        if (problems.isEmpty() && view.awaitsPromotion()) {
             problems.add(new HealthProblem(
                     HealthProblem.AWAITING_VOTE,
                     "not a voter yet: this node adds no fault tolerance until it is promoted"));
@@ -118,11 +119,11 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public StatsResponse stats() {
-        return figures.stats(
+        return statsCollector.stats(
                 engine.status(),
                 state.get(),
                 view.leader(),
-                view.tolerates(),
+                view.failureTolerance(),
                 gate.isClosed(NotServingReason.DRAINING));
     }
 
@@ -145,30 +146,32 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public WalResponse wal() {
-        return figures.wal();
+        return statsCollector.wal();
     }
 
     @Override
     public CompletableFuture<SnapshotResponse> snapshot() {
         if (engine.status().role() == EngineRole.INACTIVE) {
-            return CompletableFuture.failedFuture(gate.refusal()
+            return CompletableFuture.failedFuture(gate.rejection()
                     .orElseGet(() -> new ApiException(ErrorCode.NOT_READY, "this node's Raft engine is not running")));
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         return snapshots
-                .make()
-                .thenApply(made -> figures.snapshot(
-                        made.manifest(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), made.warning()));
+                .create()
+                .thenApply(created -> statsCollector.snapshot(
+                        created.manifest(),
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                        created.warning()));
     }
 
     @Override
-    public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException {
-        return backups.prepare(consistency, continued);
+    public OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException {
+        return backups.prepare(consistency, parent);
     }
 
     @Override
-    public OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException {
-        return backups.preparePast(consistency);
+    public OutgoingBackup backupFromOldest(ReadConsistency consistency) throws IOException {
+        return backups.prepareFromOldest(consistency);
     }
 
     @Override
@@ -178,12 +181,12 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public CompletableFuture<Void> drain() {
-        return draining.begin();
+        return drainController.begin();
     }
 
     @Override
     public void undrain() {
-        draining.end();
+        drainController.end();
     }
 
     @Override
@@ -198,7 +201,7 @@ final class LocalNodeService implements NodeService {
 
     @Override
     public CompletableFuture<CompactResponse> compact() {
-        return gate.faultRefusal()
+        return gate.faultRejection()
                 .<CompletableFuture<CompactResponse>>map(CompletableFuture::failedFuture)
                 .orElseGet(reclaimer::compact);
     }

@@ -16,65 +16,65 @@ import org.slf4j.LoggerFactory;
 /** What every node does regularly, whether or not it leads. One thread. */
 final class MaintenanceTasks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MaintenanceTasks.class);
-    private static final Duration START_LOOK = Duration.ofMillis(20);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration STARTUP_POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final ServingGate gate;
     private final EpochInitializer epoch;
     private final ReplayTimer replay;
     private final SnapshotScrubber scrub;
-    private final List<Runnable> looks;
-    private final Consumer<Throwable> fatal;
+    private final List<Runnable> tasks;
+    private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread;
 
-    /** @param looks each is called about once a second, in this order */
+    /** @param tasks each is called about once a second, in this order */
     MaintenanceTasks(
             ServingGate gate,
             EpochInitializer epoch,
             ReplayTimer replay,
             SnapshotScrubber scrub,
-            List<Runnable> looks,
-            Consumer<Throwable> fatal) {
+            List<Runnable> tasks,
+            Consumer<Throwable> onFatalError) {
         this.gate = gate;
         this.epoch = epoch;
         this.replay = replay;
         this.scrub = scrub;
-        this.looks = List.copyOf(looks);
-        this.fatal = fatal;
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-upkeep"));
+        this.tasks = List.copyOf(tasks);
+        this.onFatalError = onFatalError;
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-upkeep"));
     }
 
     void start() {
         openWhenReady();
-        watchReplay();
-        thread.scheduleWithFixedDelay(this::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        pollReplay();
+        thread.scheduleWithFixedDelay(this::runTasks, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** State from an earlier epoch must not be served, because its revisions could match again. */
     private void openWhenReady() {
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);
-            if (gate.refusal().isEmpty()) {
+            if (gate.rejection().isEmpty()) {
                 log.info("node is serving");
             }
         } else if (!thread.isShutdown()) {
-            thread.schedule(this::openWhenReady, START_LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            thread.schedule(this::openWhenReady, STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void watchReplay() {
-        if (!replay.hasEnded() && !thread.isShutdown()) {
-            thread.schedule(this::watchReplay, START_LOOK.toMillis(), TimeUnit.MILLISECONDS);
+    private void pollReplay() {
+        if (!replay.checkFinished() && !thread.isShutdown()) {
+            thread.schedule(this::pollReplay, STARTUP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
+    private void runTasks() {
         try {
-            looks.forEach(Runnable::run);
+            tasks.forEach(Runnable::run);
         } catch (RuntimeException e) {
             log.warn("periodic maintenance failed, will retry error={}", e.toString());
-        } catch (Error broken) {
-            fatal.accept(broken);
+        } catch (Error error) {
+            onFatalError.accept(error);
         }
     }
 

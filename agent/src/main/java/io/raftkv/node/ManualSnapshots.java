@@ -26,46 +26,47 @@ final class ManualSnapshots {
 
     private final RaftEngine engine;
     private final ReadBarrier barrier;
-    private final Supplier<Optional<String>> logNeeded;
+    private final Supplier<Optional<String>> logRetentionReason;
 
     /**
      * @param requestTimeout how long to wait for the confirmation
-     * @param logNeeded what keeps the log before a snapshot, in words; empty when it can go
+     * @param logRetentionReason what keeps the log before a snapshot, in words; empty when it can go
      */
-    ManualSnapshots(RaftEngine engine, Duration requestTimeout, Supplier<Optional<String>> logNeeded) {
+    ManualSnapshots(RaftEngine engine, Duration requestTimeout, Supplier<Optional<String>> logRetentionReason) {
         this.engine = engine;
-        this.logNeeded = logNeeded;
+        this.logRetentionReason = logRetentionReason;
         this.barrier = new ReadBarrier(engine, requestTimeout);
     }
 
     /** @param warning what the operator should know, {@code null} if there is nothing */
     record SnapshotResult(SnapshotManifest manifest, String warning) {}
 
-    CompletableFuture<SnapshotResult> make() {
-        return barrier.pass()
+    CompletableFuture<SnapshotResult> create() {
+        return barrier.await()
                 .handle((index, unconfirmed) -> unconfirmed == null ? null : MAY_LACK_WRITES)
                 // Not on the thread that had the answer: the engine may hold a lock there, and this deletes files.
-                .thenComposeAsync(warning -> engine.snapshotBesideTransfers().handle((manifest, failure) -> {
-                    if (failure != null) {
-                        throw new CompletionException(notMade(failure));
-                    }
-                    return new SnapshotResult(manifest, withLog(warning));
-                }));
+                .thenComposeAsync(warning -> engine.snapshotPreservingTransfers()
+                        .handle((manifest, failure) -> {
+                            if (failure != null) {
+                                throw new CompletionException(creationError(failure));
+                            }
+                            return new SnapshotResult(manifest, compactLogOrWarn(warning));
+                        }));
     }
 
     /** Whoever asks for a snapshot often wants the space of the log. The engine keeps that until the next snapshot. */
-    private String withLog(String warning) {
-        Optional<String> needed = logNeeded.get();
-        if (needed.isEmpty()) {
-            engine.shortenLog();
+    private String compactLogOrWarn(String warning) {
+        Optional<String> retentionReason = logRetentionReason.get();
+        if (retentionReason.isEmpty()) {
+            engine.compactLog();
         }
-        return Stream.concat(Stream.ofNullable(warning), needed.stream())
+        return Stream.concat(Stream.ofNullable(warning), retentionReason.stream())
                 .reduce((first, second) -> first + ". " + second)
                 .orElse(null);
     }
 
     /** What to answer when the engine has made no snapshot. */
-    static ApiException notMade(Throwable failure) {
+    static ApiException creationError(Throwable failure) {
         boolean outOfSpace = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof KeySpaceException storage && storage.isOutOfSpace());
         return new ApiException(

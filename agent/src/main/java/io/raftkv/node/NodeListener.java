@@ -7,14 +7,14 @@ public interface NodeListener extends ProposerListener {
     NodeListener NONE = new NodeListener() {};
 
     /** This node has begun or ceased to lead in a term. */
-    default void leads(boolean now, long term) {}
+    default void leadershipChanged(boolean active, long term) {}
 
-    default void automaticSnapshotMade(long durationNanos) {}
+    default void automaticSnapshotCreated(long durationNanos) {}
 
     default void automaticSnapshotFailed() {}
 
     /** Whether this node's state differs from that of others at the same index, and no majority shares it. */
-    default void replicasDiffer(boolean now) {}
+    default void divergenceChanged(boolean active) {}
 
     /** The newest snapshot was read back. @param problems what was found wrong with it */
     default void snapshotScrubbed(long bytes, int problems) {}

@@ -20,10 +20,13 @@ import java.util.function.ToLongFunction;
 /** The configuration in the words of the parts that it is for. */
 public record NodeOptions(AgentConfig config) {
     private static final Duration CONTACT_WINDOW_MIN = Duration.ofSeconds(2);
-    private static final int SPREAD_SECONDS = 10;
+    private static final int JITTER_SECONDS = 10;
 
     EngineOptions engine(
-            NodeResources parts, ReplicatedState state, ToLongFunction<PeerAddress> reached, EngineListener listener) {
+            NodeResources parts,
+            ReplicatedState state,
+            ToLongFunction<PeerAddress> matchIndex,
+            EngineListener listener) {
         RaftConfig raft = config.raft();
         NodeIdentity self = parts.self();
         return new EngineOptions(
@@ -46,7 +49,7 @@ public record NodeOptions(AgentConfig config) {
                 new LogCompactionPolicy(
                         config.wal().compactionEnabled(), config.wal().compactionMargin()),
                 state,
-                reached,
+                matchIndex,
                 listener);
     }
 
@@ -69,9 +72,9 @@ public record NodeOptions(AgentConfig config) {
 
     /** Different on each node and stable for each: replicas must not flush for their snapshots together. */
     SnapshotPolicy snapshots(String nodeId) {
-        int spread = Math.floorMod(nodeId.hashCode(), SPREAD_SECONDS);
+        int jitter = Math.floorMod(nodeId.hashCode(), JITTER_SECONDS);
         return new SnapshotPolicy(
-                config.storage().snapshotEvery(), config.storage().snapshotMinInterval(), Duration.ofSeconds(spread));
+                config.storage().snapshotEvery(), config.storage().snapshotMinInterval(), Duration.ofSeconds(jitter));
     }
 
     /** For how long after it was last heard a member counts as alive. */

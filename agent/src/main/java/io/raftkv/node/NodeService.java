@@ -45,18 +45,18 @@ public interface NodeService {
      * Makes a snapshot and keeps it together with the log after it, or only the log after another backup. Waits for
      * that, and for a quorum unless {@code consistency} is stale, so never call it on a thread that serves requests.
      *
-     * @param continued the backup that this one continues; empty for a full backup
+     * @param parent the backup that this one continues; empty for a full backup
      * @param consistency linearizable: everything that was acknowledged before this call is in the backup
      * @throws io.raftkv.api.ApiException if this node must not give out its data, or if nobody can confirm that the
      *     data is complete
      */
-    OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> continued) throws IOException;
+    OutgoingBackup backup(ReadConsistency consistency, Optional<ParentBackup> parent) throws IOException;
 
     /**
      * The same, but no snapshot is made: it begins as early as the log of this node allows. That is with the first entry
      * of all or, where that is gone, with the oldest snapshot that the log still follows.
      */
-    OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException;
+    OutgoingBackup backupFromOldest(ReadConsistency consistency) throws IOException;
 
     String nodeId();
 

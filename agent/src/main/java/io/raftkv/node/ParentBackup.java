@@ -13,6 +13,6 @@ import java.util.UUID;
  */
 public record ParentBackup(String name, UUID clusterId, long epoch, LogPosition last) {
     public ParentBackup {
-        Check.argument(BackupStart.Continuation.isName(name), "'%s' is not the name of a backup", name);
+        Check.argument(BackupStart.Continuation.isValidName(name), "'%s' is not the name of a backup", name);
     }
 }

@@ -39,13 +39,17 @@ public final class PersistentReplicatedState implements ReplicatedState {
     private final SnapshotStore store;
     private final SnapshotPublisher publisher;
     private final SnapshotOrigin origin;
-    private final int snapshotsKept;
+    private final int snapshotsToRetain;
 
     private volatile PublishedSnapshot newest;
 
     /** @throws IOException if the published snapshots cannot be listed */
     public PersistentReplicatedState(
-            Disk disk, CheckpointableKeySpace keySpace, SnapshotStore store, SnapshotOrigin origin, int snapshotsKept)
+            Disk disk,
+            CheckpointableKeySpace keySpace,
+            SnapshotStore store,
+            SnapshotOrigin origin,
+            int snapshotsToRetain)
             throws IOException {
         this.disk = disk;
         this.keySpace = keySpace;
@@ -53,16 +57,16 @@ public final class PersistentReplicatedState implements ReplicatedState {
         this.store = store;
         this.publisher = new SnapshotPublisher(disk, store);
         this.origin = origin;
-        this.snapshotsKept = snapshotsKept;
+        this.snapshotsToRetain = snapshotsToRetain;
         this.newest = store.newest().orElse(null);
     }
 
     /** The configuration in force at the state's applied index, as the state itself carries it. */
     public static Optional<Membership> membership(KeySpaceReader state) {
-        Bytes noted = state.local(MEMBERSHIP);
-        return noted == null
+        Bytes encoded = state.local(MEMBERSHIP);
+        return encoded == null
                 ? Optional.empty()
-                : Optional.of(GroupConfiguration.decode(noted.unsafeArray()).membership());
+                : Optional.of(GroupConfiguration.decode(encoded.unsafeArray()).membership());
     }
 
     @Override
@@ -81,7 +85,7 @@ public final class PersistentReplicatedState implements ReplicatedState {
     }
 
     @Override
-    public void noteMembership(Membership membership) {
+    public void recordMembership(Membership membership) {
         machine.putLocal(
                 MEMBERSHIP, Bytes.wrap(GroupConfiguration.stable(membership).encode()));
     }
@@ -113,9 +117,9 @@ public final class PersistentReplicatedState implements ReplicatedState {
 
     private void prune() throws IOException {
         try {
-            store.prune(snapshotsKept);
+            store.prune(snapshotsToRetain);
         } catch (IOException e) {
-            if (FsyncFailedException.isBehind(e)) {
+            if (FsyncFailedException.isCauseOf(e)) {
                 throw e;
             }
             // Too many snapshots only cost disk space; the next attempt deletes them.

@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 final class ReadBarrier {
     /** The engine may also fail at once, and must not be asked in a busy loop. */
-    private static final long PAUSE_MILLIS = 50;
+    private static final long RETRY_DELAY_MILLIS = 50;
 
     private final RaftEngine engine;
     private final Duration requestTimeout;
@@ -26,21 +26,21 @@ final class ReadBarrier {
     }
 
     /** Fails with {@link TimeoutException} when the time is over, and at once if there is no leader. */
-    CompletableFuture<Long> pass() {
-        long begun = System.nanoTime();
+    CompletableFuture<Long> await() {
+        long startNanos = System.nanoTime();
         return engine.readIndex()
-                .exceptionallyCompose(failure -> again(failure, begun))
+                .exceptionallyCompose(failure -> retry(failure, startNanos))
                 .orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private CompletableFuture<Long> again(Throwable failure, long begun) {
-        boolean late = LeaderTracker.unwrap(failure) instanceof TimeoutException;
-        if (!late || System.nanoTime() - begun >= requestTimeout.toNanos()) {
+    private CompletableFuture<Long> retry(Throwable failure, long startNanos) {
+        boolean timedOut = LeaderTracker.unwrap(failure) instanceof TimeoutException;
+        if (!timedOut || System.nanoTime() - startNanos >= requestTimeout.toNanos()) {
             return CompletableFuture.failedFuture(failure);
         }
-        Executor later = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(engine::readIndex, later)
+        Executor delayed = CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(engine::readIndex, delayed)
                 .thenCompose(Function.identity())
-                .exceptionallyCompose(next -> again(next, begun));
+                .exceptionallyCompose(next -> retry(next, startNanos));
     }
 }

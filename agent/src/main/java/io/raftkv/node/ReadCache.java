@@ -70,10 +70,10 @@ public final class ReadCache {
         }
         boolean[] missed = new boolean[1];
         Generation generation = current;
-        StoredValue value = generation.values.get(key, wanted -> {
+        StoredValue value = generation.values.get(key, missingKey -> {
             missed[0] = true;
-            StoredValue loaded = keySpace.apply(wanted);
-            generation.added(wanted, loaded);
+            StoredValue loaded = keySpace.apply(missingKey);
+            generation.added(missingKey, loaded);
             return loaded;
         });
         (missed[0] ? misses : hits).increment();
@@ -97,7 +97,7 @@ public final class ReadCache {
     }
 
     /** Forgets everything, fills under way included. Called after the state was replaced, before it is read. */
-    public void replaceAll() {
+    public void invalidateAll() {
         current = new Generation();
     }
 

@@ -22,7 +22,7 @@ final class ReaderPool implements Executor, AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-            DaemonThreads.named("raftkv-reader"));
+            DaemonThreads.factory("raftkv-reader"));
 
     @Override
     public void execute(Runnable task) {

@@ -11,7 +11,7 @@ final class ReplayTimer {
     private final long lastIndexAtStart;
     private final NodeListener listener;
     private final LongSupplier nanoClock;
-    private final long begunNanos;
+    private final long startNanos;
 
     /** Begins to measure. @param lastIndexAtStart of the log, as it was opened */
     ReplayTimer(RaftEngine engine, long lastIndexAtStart, NodeListener listener, LongSupplier nanoClock) {
@@ -19,14 +19,14 @@ final class ReplayTimer {
         this.lastIndexAtStart = lastIndexAtStart;
         this.listener = listener;
         this.nanoClock = nanoClock;
-        this.begunNanos = nanoClock.getAsLong();
+        this.startNanos = nanoClock.getAsLong();
     }
 
     /**
      * @return whether there is nothing more to watch: the replay has ended and the listener has heard of it, or
      *     this node takes no part and replays nothing
      */
-    boolean hasEnded() {
+    boolean checkFinished() {
         EngineStatus status = engine.status();
         if (status.role() == EngineRole.INACTIVE) {
             return true;
@@ -34,7 +34,7 @@ final class ReplayTimer {
         if (status.appliedIndex() < lastIndexAtStart) {
             return false;
         }
-        listener.replayed(nanoClock.getAsLong() - begunNanos);
+        listener.replayed(nanoClock.getAsLong() - startNanos);
         return true;
     }
 }

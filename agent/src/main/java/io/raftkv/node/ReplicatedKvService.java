@@ -35,15 +35,15 @@ final class ReplicatedKvService implements KvService {
     private final KeySpace keySpace;
     private final ReadCache cache;
     private final ServingGate gate;
-    private final Supplier<Optional<ApiException>> shortage;
-    private final LeaderTracker leadership;
+    private final Supplier<Optional<ApiException>> diskSpaceError;
+    private final LeaderTracker leaderTracker;
     private final Executor readers;
     private final Executor scanners;
     private final Duration requestTimeout;
     private final ReadBarrier barrier;
 
     /**
-     * @param shortage the error for what needs space while there is none
+     * @param diskSpaceError the error for what needs space while there is none
      * @param readers bounded: rejects when its queue is full
      * @param scanners a separate pool for lists, so that a get never waits behind them
      */
@@ -53,8 +53,8 @@ final class ReplicatedKvService implements KvService {
             KeySpace keySpace,
             ReadCache cache,
             ServingGate gate,
-            Supplier<Optional<ApiException>> shortage,
-            LeaderTracker leadership,
+            Supplier<Optional<ApiException>> diskSpaceError,
+            LeaderTracker leaderTracker,
             Executor readers,
             Executor scanners,
             Duration requestTimeout) {
@@ -62,8 +62,8 @@ final class ReplicatedKvService implements KvService {
         this.keySpace = keySpace;
         this.cache = cache;
         this.gate = gate;
-        this.shortage = shortage;
-        this.leadership = leadership;
+        this.diskSpaceError = diskSpaceError;
+        this.leaderTracker = leaderTracker;
         this.readers = readers;
         this.scanners = scanners;
         this.requestTimeout = requestTimeout;
@@ -72,18 +72,19 @@ final class ReplicatedKvService implements KvService {
 
     @Override
     public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
-        Optional<ApiException> refusal = gate.refusal();
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+        Optional<ApiException> rejection = gate.rejection();
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
         }
-        return recentEnough(consistency, trace).thenCompose(ignored -> {
+        return awaitConsistency(consistency, trace).thenCompose(ignored -> {
             StoredValue cached = cache.getIfPresent(key);
             if (cached != null) {
                 trace.markCacheHit();
                 return CompletableFuture.completedFuture(Optional.of(cached));
             }
             return read(
-                    () -> Optional.ofNullable(cache.get(key, wanted -> keySpace.get(KeyNamespace.DATA, wanted))),
+                    () -> Optional.ofNullable(
+                            cache.get(key, missingKey -> keySpace.get(KeyNamespace.DATA, missingKey))),
                     readers);
         });
     }
@@ -91,20 +92,21 @@ final class ReplicatedKvService implements KvService {
     @Override
     public CompletableFuture<CommandResult> write(
             List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
-        Optional<ApiException> refusal = gate.refusal().or(() -> writeRefusal(mutations));
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(new StacklessRejection(refusal.get()));
+        Optional<ApiException> rejection = gate.rejection().or(() -> writeRejection(mutations));
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(new StacklessRejection(rejection.get()));
         }
         return writer.submit(new Command.Write(KeyNamespace.DATA, conditions, mutations), trace);
     }
 
     @Override
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
-        Optional<ApiException> refusal = gate.refusal();
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+        Optional<ApiException> rejection = gate.rejection();
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
         }
-        return recentEnough(consistency, new RequestTrace()).thenCompose(ignored -> read(() -> page(query), scanners));
+        return awaitConsistency(consistency, new RequestTrace())
+                .thenCompose(ignored -> read(() -> page(query), scanners));
     }
 
     /** Skips a read that has been queued for longer than its client waits. */
@@ -138,23 +140,23 @@ final class ReplicatedKvService implements KvService {
         }
     }
 
-    private CompletableFuture<?> recentEnough(ReadConsistency consistency, RequestTrace trace) {
+    private CompletableFuture<?> awaitConsistency(ReadConsistency consistency, RequestTrace trace) {
         if (consistency == ReadConsistency.STALE) {
             return CompletableFuture.completedFuture(null);
         }
-        long begun = System.nanoTime();
-        return barrier.pass().handle((index, failure) -> {
-            trace.add(RequestPhase.READ_INDEX, System.nanoTime() - begun);
+        long startNanos = System.nanoTime();
+        return barrier.await().handle((index, failure) -> {
+            trace.add(RequestPhase.READ_INDEX, System.nanoTime() - startNanos);
             if (failure != null) {
-                throw new CompletionException(leadership.readFailure(failure));
+                throw new CompletionException(leaderTracker.readFailure(failure));
             }
             return index;
         });
     }
 
-    private Optional<ApiException> writeRefusal(List<Mutation> mutations) {
+    private Optional<ApiException> writeRejection(List<Mutation> mutations) {
         boolean grows = mutations.stream().anyMatch(Mutation.Put.class::isInstance);
-        return leadership.notLeader().or(grows ? shortage : Optional::empty);
+        return leaderTracker.notLeader().or(grows ? diskSpaceError : Optional::empty);
     }
 
     /**
@@ -164,8 +166,8 @@ final class ReplicatedKvService implements KvService {
     private static final class StacklessRejection extends CompletionException {
         private static final long serialVersionUID = 1L;
 
-        StacklessRejection(ApiException refusal) {
-            super(refusal.getMessage(), refusal);
+        StacklessRejection(ApiException rejection) {
+            super(rejection.getMessage(), rejection);
         }
 
         @Override

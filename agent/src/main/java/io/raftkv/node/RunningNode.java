@@ -88,7 +88,7 @@ public final class RunningNode implements AutoCloseable {
     /** A system property for tests, because a test cannot write 100,000 entries to see replicas compared. */
     private static final String STATE_HASH_INTERVAL = "raftkv.stateHashInterval";
 
-    private static final Duration PEERS_ASKED_FOR = Duration.ofSeconds(2);
+    private static final Duration PEER_QUERY_TIMEOUT = Duration.ofSeconds(2);
     // If the next start has only little to replay, a snapshot is not worth a slower stop.
     private static final long FINAL_SNAPSHOT_OPERATIONS_MIN = 2_000;
     private static final Duration FINAL_SNAPSHOT_TIME_MIN = Duration.ofSeconds(5);
@@ -100,11 +100,11 @@ public final class RunningNode implements AutoCloseable {
     private final RaftTokenService tokens;
     private final PeerUrls peerUrls;
     private final LeaseRecord leaseRecord = new LeaseRecord();
-    private final MatchIndexStore reachRecord = new MatchIndexStore();
+    private final MatchIndexStore matchIndexStore = new MatchIndexStore();
     private final PeerHelloCache peers = new PeerHelloCache(System::nanoTime);
     private final DiskReserve reserve;
-    private final DataDirMonitor deletedFiles;
-    private final VoterDiskMonitor voterStorage;
+    private final DataDirMonitor dataDirMonitor;
+    private final VoterDiskMonitor voterDiskMonitor;
     private final ReplicatedState state;
     private final Optional<WatchHub> watches;
     private final EngineEventDispatcher events;
@@ -114,18 +114,18 @@ public final class RunningNode implements AutoCloseable {
     private final RaftEngine engine;
     private final Proposer proposer;
     private final LeadershipTransfer transfer;
-    private final LeaderExecutor duties;
-    private final DrainController draining;
+    private final LeaderExecutor leaderExecutor;
+    private final DrainController drainController;
     private final OperationLeaseService leases;
     private final SnapshotScheduler snapshots;
     private final SpaceReclaimer reclaimer;
     private final StallMonitor stalls;
     private final HelloSender exchange;
-    private final MaintenanceTasks upkeep;
+    private final MaintenanceTasks maintenanceTasks;
     private final ReplicatedKvService keyValues;
-    private final ExpiryState deadlines;
+    private final ExpiryState expiryState;
     private final ExpiryScheduler expiry;
-    private final RaftSessionService sessions;
+    private final RaftSessionService raftSessionService;
     private final MembershipService membership;
     private final LocalNodeService status;
 
@@ -139,7 +139,7 @@ public final class RunningNode implements AutoCloseable {
      * Starts the node. When this returns, it takes part in its cluster, or stays silent for a reason that its health
      * check reports.
      *
-     * @param fatal ends the process
+     * @param onFatalError ends the process
      * @throws StartRefusedException if members know that this data directory must not be used
      * @throws IOException if the engine cannot start
      */
@@ -149,9 +149,9 @@ public final class RunningNode implements AutoCloseable {
             PeerClient client,
             NodeListener listener,
             VersionResponse version,
-            Consumer<Throwable> fatal)
+            Consumer<Throwable> onFatalError)
             throws IOException, StartRefusedException {
-        return new RunningNode(parts, starter, client, listener, version, fatal);
+        return new RunningNode(parts, starter, client, listener, version, onFatalError);
     }
 
     private RunningNode(
@@ -160,7 +160,7 @@ public final class RunningNode implements AutoCloseable {
             PeerClient client,
             NodeListener listener,
             VersionResponse version,
-            Consumer<Throwable> fatal)
+            Consumer<Throwable> onFatalError)
             throws IOException, StartRefusedException {
         AgentConfig config = parts.config();
         NodeIdentity self = parts.self();
@@ -185,22 +185,24 @@ public final class RunningNode implements AutoCloseable {
         access.load(parts.state());
         PreservedTokens carried =
                 new PreservedTokens(parts.disk(), config.storage().dataDir());
-        peerUrls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
+        peerUrls = new PeerUrls(self, directory, matchIndexStore, config.raft().joinAddr());
         leaseRecord.load(parts.state());
-        reachRecord.load(parts.state());
-        deadlines = new ExpiryState(parts.state(), System::nanoTime);
-        deadlines.load(parts.state());
-        reachRecord.search(parts.wal().wal(), parts.state().header().applied().index());
-        fence = new NodeFencer(self, stopped(), gate, () -> directory.records(self), parts.identityFile(), fatal);
-        fence.recall(parts.ahead());
-        deletedFiles = new DataDirMonitor(
+        matchIndexStore.load(parts.state());
+        expiryState = new ExpiryState(parts.state(), System::nanoTime);
+        expiryState.load(parts.state());
+        matchIndexStore.scanWal(
+                parts.wal().wal(), parts.state().header().applied().index());
+        fence = new NodeFencer(
+                self, stoppedEngine(), gate, () -> directory.hasRecordOf(self), parts.identityFile(), onFatalError);
+        fence.restoreSuspension(parts.ahead());
+        dataDirMonitor = new DataDirMonitor(
                 self.nodeId(),
                 config.storage().dataDir(),
-                this::filesAreAtTheirNames,
+                this::pathsReferToOwnFiles,
                 this::isClusterSafeWithoutThisNode,
-                fence::deleted);
-        DivergenceDetector hashes =
-                new DivergenceDetector(self.nodeId(), directory::voters, fence::diverged, listener::replicasDiffer);
+                fence::onDataDirDeleted);
+        DivergenceDetector divergenceDetector = new DivergenceDetector(
+                self.nodeId(), directory::voters, fence::onDivergence, listener::divergenceChanged);
         state = new HashingState(
                 new PersistentReplicatedState(
                         parts.disk(),
@@ -208,7 +210,7 @@ public final class RunningNode implements AutoCloseable {
                         parts.snapshots(),
                         SnapshotMembers.origin(self),
                         config.storage().snapshotsKeep()),
-                hashes,
+                divergenceDetector,
                 Long.getLong(STATE_HASH_INTERVAL, DivergenceDetector.INTERVAL_ENTRIES));
         WatchNodeAdapter watched = new WatchNodeAdapter(gate);
         watches = options.watches()
@@ -216,23 +218,25 @@ public final class RunningNode implements AutoCloseable {
         events = new EngineEventDispatcher(
                 parts.state(),
                 cache,
-                List.of(directory, access, leaseRecord, reachRecord, deadlines),
+                List.of(directory, access, leaseRecord, matchIndexStore, expiryState),
                 watches,
                 listener,
-                deletedFiles.excusing(fatal, fence::silence));
+                dataDirMonitor.engineFailureHandler(onFatalError, fence::stopParticipating));
 
         long lastIndexAtStart = parts.wal().wal().lastIndex();
-        engine = mayTakePart(client) ? starter.start(options.engine(parts, state, reachRecord::of, events)) : stopped();
-        fence.watch(engine);
+        engine = mayParticipate(client)
+                ? starter.start(options.engine(parts, state, matchIndexStore::matchIndexOf, events))
+                : stoppedEngine();
+        fence.attachEngine(engine);
         ReplayTimer replay = new ReplayTimer(engine, lastIndexAtStart, listener, System::nanoTime);
-        LeaderTracker leadership = new LeaderTracker(engine, directory);
-        events.onNewLeader(leadership::announceNewLeader);
-        proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, deadlines::reading, listener);
-        CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, timeout);
-        ClusterView view = new ClusterView(self, engine, directory, peers, reachRecord, contactWindow);
-        transfer = new LeadershipTransfer(engine, view, leadership, contactWindow, timeout);
+        LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
+        events.onNewLeader(leaderTracker::announceNewLeader);
+        proposer = new Proposer(engine, options.proposer(), System::currentTimeMillis, expiryState::reading, listener);
+        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, timeout);
+        ClusterView view = new ClusterView(self, engine, directory, peers, matchIndexStore, contactWindow);
+        transfer = new LeadershipTransfer(engine, view, leaderTracker, contactWindow, timeout);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
-        MembershipWriter changes = new MembershipWriter(engine, writer, leadership, upToDate, timeout);
+        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, timeout);
         EpochInitializer epoch = new EpochInitializer(
                 self,
                 engine,
@@ -246,48 +250,57 @@ public final class RunningNode implements AutoCloseable {
                 config.raft().enabled(),
                 directory,
                 changes,
-                new JoinProbe(client, new StartupFenceCheck(self, parts.state().header(), client)::mine),
-                this::laterFormats);
+                new JoinProbe(client, new StartupFenceCheck(self, parts.state().header(), client)::localHello),
+                this::raisedFormats);
         RemoveProcedure removal = new RemoveProcedure(self, directory, changes, transfer);
         PromoteProcedure promotion = new PromoteProcedure(directory, changes);
-        MembershipReconciler intents =
+        MembershipReconciler reconciler =
                 new MembershipReconciler(self, directory, changes, epoch, promotion, removal, upToDate);
-        duties = new LeaderExecutor(fatal);
-        duties.regularly(intents::carryOn);
-        voterStorage = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
-        duties.regularly(voterStorage::look);
-        reclaimer = new SpaceReclaimer(parts, engine, reserve, gate, fatal);
-        duties.regularly(new CompactionNoOpWriter(reclaimer::isCompacting, view, changes));
+        leaderExecutor = new LeaderExecutor(onFatalError);
+        leaderExecutor.addPeriodicTask(reconciler::reconcile);
+        voterDiskMonitor = new VoterDiskMonitor(self, this::storage, engine, view, transfer, System::nanoTime);
+        leaderExecutor.addPeriodicTask(voterDiskMonitor::check);
+        reclaimer = new SpaceReclaimer(parts, engine, reserve, gate, onFatalError);
+        leaderExecutor.addPeriodicTask(new CompactionNoOpWriter(reclaimer::isCompacting, view, changes));
         stalls = new StallMonitor(config.storage().dataDir(), engine, proposer::hasEntriesInFlight, view::isStalled);
-        draining = new DrainController(self, gate, transfer, duties);
+        drainController = new DrainController(self, gate, transfer, leaderExecutor);
         leases = new OperationLeaseService(
-                leaseRecord, changes, duties, gate, System::nanoTime, System::currentTimeMillis);
-        duties.regularly(leases::look);
+                leaseRecord, changes, leaderExecutor, gate, System::nanoTime, System::currentTimeMillis);
+        leaderExecutor.addPeriodicTask(leases::observeRenewal);
         tokens = new RaftTokenService(
-                self, access, directory, changes, duties, gate, events::revision, Clock.systemUTC());
-        MatchIndexRecorder reach = new MatchIndexRecorder(
+                self, access, directory, changes, leaderExecutor, gate, events::revision, Clock.systemUTC());
+        MatchIndexRecorder matchIndexRecorder = new MatchIndexRecorder(
                 self,
                 engine,
                 parts.wal().wal(),
                 directory,
-                reachRecord,
+                matchIndexStore,
                 changes,
                 upToDate,
                 () -> parts.state().header().revision(),
                 System::nanoTime);
-        duties.regularly(reach::look);
-        duties.regularly(draining::keepLeadershipAway);
-        HelloHandler introductions = new HelloHandler(
-                self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, this::storage);
-        KnownPeerUrls asked = new KnownPeerUrls(self, peerUrls, reachRecord, state::header);
-        exchange = new HelloSender(client, asked::urls, introductions::mine, introductions::answered);
-        HelloVerifier askingBack = new HelloVerifier(
+        leaderExecutor.addPeriodicTask(matchIndexRecorder::recordIfDue);
+        leaderExecutor.addPeriodicTask(drainController::yieldLeadership);
+        HelloHandler helloHandler = new HelloHandler(
                 self,
-                config.tls().takesPlain(),
+                engine,
+                directory,
+                gate,
+                divergenceDetector,
+                matchIndexStore,
+                peers,
+                fence,
+                reconciler,
+                this::storage);
+        KnownPeerUrls loggedMembers = new KnownPeerUrls(self, peerUrls, matchIndexStore, state::header);
+        exchange = new HelloSender(client, loggedMembers::urls, helloHandler::localHello, helloHandler::onResponse);
+        HelloVerifier peerVerification = new HelloVerifier(
+                self,
+                config.tls().acceptsPlaintext(),
                 directory,
                 client,
-                introductions::mine,
-                introductions::answered,
+                helloHandler::localHello,
+                helloHandler::onResponse,
                 System::nanoTime);
         snapshots = new SnapshotScheduler(
                 engine,
@@ -299,43 +312,53 @@ public final class RunningNode implements AutoCloseable {
                 listener);
         SnapshotScrubber scrub = new SnapshotScrubber(
                 parts.disk(), parts.snapshots(), state::newestSnapshot, listener, System::nanoTime);
-        upkeep = new MaintenanceTasks(
+        maintenanceTasks = new MaintenanceTasks(
                 gate,
                 epoch,
                 replay,
                 scrub,
                 List.of(
                         reserve::measure,
-                        deletedFiles::look,
-                        snapshots::look,
-                        scrub::look,
-                        () -> fence.look(directory.contents()),
-                        () -> lookAtAccess(epoch, carried)),
-                fatal);
+                        dataDirMonitor::check,
+                        snapshots::check,
+                        scrub::scrubIfDue,
+                        () -> fence.dropFormerMembers(directory.contents()),
+                        () -> checkAccessCaughtUp(epoch, carried)),
+                onFatalError);
 
         keyValues = new ReplicatedKvService(
-                engine, writer, parts.state(), cache, gate, this::shortage, leadership, readers, scanners, timeout);
-        watched.started(engine, leadership, keyValues, timeout);
-        TtlFeatureGate formats = new TtlFeatureGate(deadlines::isInUse, directory, changes, leases, duties, gate);
+                engine,
+                writer,
+                parts.state(),
+                cache,
+                gate,
+                this::diskSpaceError,
+                leaderTracker,
+                readers,
+                scanners,
+                timeout);
+        watched.attach(engine, leaderTracker, keyValues, timeout);
+        TtlFeatureGate formats =
+                new TtlFeatureGate(expiryState::isInUse, directory, changes, leases, leaderExecutor, gate);
         ThrottledReadIndex rounds =
-                new ThrottledReadIndex(new ReadBarrier(engine, timeout)::pass, ThrottledReadIndex.APART_NANOS);
-        ExpiryNodeAdapter expiring =
-                new ExpiryNodeAdapter(engine, gate, leadership, rounds, writer, formats, this::shortage);
-        expiry = new ExpiryScheduler(deadlines, expiring, System::nanoTime);
-        sessions = new RaftSessionService(deadlines, expiring, expiry, parts.state(), readers);
+                new ThrottledReadIndex(new ReadBarrier(engine, timeout)::await, ThrottledReadIndex.MIN_INTERVAL_NANOS);
+        ExpiryNodeAdapter expiryNode =
+                new ExpiryNodeAdapter(engine, gate, leaderTracker, rounds, writer, formats, this::diskSpaceError);
+        expiry = new ExpiryScheduler(expiryState, expiryNode, System::nanoTime);
+        raftSessionService = new RaftSessionService(expiryState, expiryNode, expiry, parts.state(), readers);
         membership = new MembershipService(
                 view,
                 gate,
-                leadership,
-                duties,
+                leaderTracker,
+                leaderExecutor,
                 joining,
                 removal,
                 promotion,
                 transfer,
-                introductions,
-                askingBack,
+                helloHandler,
+                peerVerification,
                 leases);
-        StatsCollector figures = new StatsCollector(
+        StatsCollector statsCollector = new StatsCollector(
                 self,
                 config.storage().dataDir(),
                 parts.wal().wal(),
@@ -349,27 +372,27 @@ public final class RunningNode implements AutoCloseable {
                 state::header,
                 view,
                 gate,
-                hashes,
+                divergenceDetector,
                 this::storageProblems,
-                figures,
-                new ManualSnapshots(engine, timeout, () -> logNeeded(view)),
-                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leadership, reserve),
-                draining,
+                statsCollector,
+                new ManualSnapshots(engine, timeout, () -> logRetentionReason(view)),
+                new BackupService(parts, engine, state::header, state::newestSnapshot, gate, leaderTracker, reserve),
+                drainController,
                 reclaimer,
-                () -> version.writing(laterFormats()));
+                () -> version.withFormats(raisedFormats()));
 
         events.onLeadership(gained -> {
-            deadlines.follow(events::leadingTerm);
+            expiryState.updateLeadership(events::leadingTerm);
             if (gained) {
-                transfer.leadershipGained();
-                leases.leadershipGained();
-                duties.wake();
+                transfer.onLeadershipGained();
+                leases.onLeadershipGained();
+                leaderExecutor.wake();
             }
         });
-        duties.start();
+        leaderExecutor.start();
         exchange.start();
-        upkeep.start();
-        stalls.start(fatal);
+        maintenanceTasks.start();
+        stalls.start(onFatalError);
         if (!parts.throwaway()) {
             expiry.start();
             reclaimer.start();
@@ -381,7 +404,7 @@ public final class RunningNode implements AutoCloseable {
     }
 
     public SessionService sessions() {
-        return sessions;
+        return raftSessionService;
     }
 
     /** Empty if they are switched off. */
@@ -410,9 +433,9 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Transfers leadership, if this node has it and another node can take it. */
-    public void handLeadershipAway() {
+    public void yieldLeadership() {
         try {
-            transfer.awayFromHere();
+            transfer.transferToBestSuccessor();
         } catch (RuntimeException e) {
             log.warn("could not transfer leadership before stopping reason={}", e.getMessage());
         }
@@ -420,21 +443,21 @@ public final class RunningNode implements AutoCloseable {
 
     /** Refuses new requests from now on; requests in progress continue. Returns when the watches have ended. */
     public void drain() {
-        draining.forStop();
+        drainController.drainForShutdown();
         watches.ifPresent(WatchHub::awaitEnded);
     }
 
-    /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code left}. */
-    public void finalSnapshot(Duration left) {
-        boolean worthIt =
-                snapshots.operationsSinceSnapshot() >= FINAL_SNAPSHOT_OPERATIONS_MIN || snapshotNamesOldUrls();
-        if (!worthIt
-                || left.compareTo(FINAL_SNAPSHOT_TIME_MIN) < 0
+    /** Makes a last snapshot if the next start would have much to replay and there is enough time {@code remaining}. */
+    public void takeFinalSnapshot(Duration remaining) {
+        boolean worthwhile =
+                snapshots.operationsSinceSnapshot() >= FINAL_SNAPSHOT_OPERATIONS_MIN || snapshotHasStaleUrls();
+        if (!worthwhile
+                || remaining.compareTo(FINAL_SNAPSHOT_TIME_MIN) < 0
                 || engine.status().role() == EngineRole.INACTIVE) {
             return;
         }
         try {
-            engine.snapshot().get(left.toMillis(), TimeUnit.MILLISECONDS);
+            engine.snapshot().get(remaining.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             log.warn(
                     "could not create a final snapshot, the next start replays the log instead reason={}",
@@ -445,15 +468,15 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** The next start asks the members at these URLs, before it has read its log. */
-    private boolean snapshotNamesOldUrls() {
+    private boolean snapshotHasStaleUrls() {
         return state.newestSnapshot().stream()
                 .flatMap(snapshot -> snapshot.manifest().members().stream())
-                .filter(named -> !named.http().isEmpty())
-                .anyMatch(named -> directory
+                .filter(member -> !member.http().isEmpty())
+                .anyMatch(member -> directory
                         .contents()
-                        .byAddress(named.address())
-                        .map(now -> now.value().http())
-                        .filter(http -> !http.equals(named.http()))
+                        .byAddress(member.address())
+                        .map(current -> current.value().http())
+                        .filter(http -> !http.equals(member.http()))
                         .isPresent());
     }
 
@@ -462,11 +485,11 @@ public final class RunningNode implements AutoCloseable {
     public void close() {
         watches.ifPresent(WatchHub::close);
         expiry.close();
-        upkeep.close();
+        maintenanceTasks.close();
         stalls.close();
         reclaimer.close();
         exchange.close();
-        duties.close();
+        leaderExecutor.close();
         proposer.close();
         engine.close();
         readers.close();
@@ -475,81 +498,84 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** Until the node has caught up for the first time. */
-    private void lookAtAccess(EpochInitializer epoch, PreservedTokens carried) {
-        if (access.isCurrent() || !epoch.isOpen()) {
+    private void checkAccessCaughtUp(EpochInitializer epoch, PreservedTokens carried) {
+        if (access.isCaughtUp() || !epoch.isOpen()) {
             return;
         }
-        carried.forget();
-        EngineStatus now = engine.status();
+        carried.delete();
+        EngineStatus current = engine.status();
         // The commit index is that of the snapshot until a leader has told a later one, together with its own entry.
-        boolean heard =
-                now.leader().isPresent() && parts.state().header().applied().term() == now.term();
-        if (heard && now.appliedIndex() >= now.commitIndex() - Quorum.LAG_MAX || now.role() == EngineRole.INACTIVE) {
-            access.caughtUp();
+        boolean appliedLeaderEntry =
+                current.leader().isPresent() && parts.state().header().applied().term() == current.term();
+        if (appliedLeaderEntry && current.appliedIndex() >= current.commitIndex() - Quorum.LAG_MAX
+                || current.role() == EngineRole.INACTIVE) {
+            access.markCaughtUp();
         }
     }
 
     /** Of which the cluster writes a later version than the first, because somebody has used what needs it. */
-    private Map<String, Integer> laterFormats() {
-        Map<String, Integer> later = new HashMap<>(deadlines.isInUse() ? AgentFormats.TIMED : Map.of());
+    private Map<String, Integer> raisedFormats() {
+        Map<String, Integer> raised = new HashMap<>(expiryState.isInUse() ? AgentFormats.WITH_TTL : Map.of());
         if (access.isUsed()) {
-            later.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
+            raised.put(TokenApi.FORMAT, TokenApi.FORMAT_VERSION);
         }
-        return later;
+        return raised;
     }
 
     private PeerStorageStatus storage() {
         return new PeerStorageStatus(
                 reserve.freeBytes(),
                 reserve.reserveBytes(),
-                deletedFiles.areProven(),
+                dataDirMonitor.isLossConfirmed(),
                 engine.diskStall().isPresent(),
                 reclaimer.isCompacting());
     }
 
     /** The error for a request that needs space, while there is none here or in the cluster. */
-    private Optional<ApiException> shortage() {
-        return reserve.refusal().or(voterStorage::refusal);
+    private Optional<ApiException> diskSpaceError() {
+        return reserve.rejection().or(voterDiskMonitor::rejection);
     }
 
     private List<HealthProblem> storageProblems() {
         List<HealthProblem> problems = new ArrayList<>(stalls.problems());
-        deletedFiles
+        dataDirMonitor
                 .problem()
-                .or(() -> shortage().map(refusal -> new HealthProblem(HealthProblem.NO_SPACE, refusal.getMessage())))
+                .or(() -> diskSpaceError()
+                        .map(rejection -> new HealthProblem(HealthProblem.NO_SPACE, rejection.getMessage())))
                 .ifPresent(problems::add);
         return problems;
     }
 
     /** The log before a snapshot stays for members that need it, as long as there is plenty of room. */
-    private Optional<String> logNeeded(ClusterView view) {
-        List<String> behind = view.behind();
+    private Optional<String> logRetentionReason(ClusterView view) {
+        List<String> lagging = view.laggingMembers();
         long mebibytes = parts.wal().wal().deletableBytes() >> 20;
-        return behind.isEmpty() || mebibytes == 0 || !reserve.hasPlenty()
+        return lagging.isEmpty() || mebibytes == 0 || !reserve.hasHeadroom()
                 ? Optional.empty()
-                : Optional.of("up to " + mebibytes + " MiB of log are retained for " + String.join(", ", behind)
+                : Optional.of("up to " + mebibytes + " MiB of log are retained for " + String.join(", ", lagging)
                         + ", which would otherwise need a full snapshot");
     }
 
-    private boolean filesAreAtTheirNames() throws IOException {
+    private boolean pathsReferToOwnFiles() throws IOException {
         NodeIdentity self = parts.self();
-        return parts.identityFile().isOf(self.instanceId(), BootId.counter(self.bootId()))
-                && parts.wal().wal().isAtItsNames();
+        return parts.identityFile().matches(self.instanceId(), BootId.counter(self.bootId()))
+                && parts.wal().wal().isPresentOnDisk();
     }
 
     private boolean isClusterSafeWithoutThisNode() {
-        exchange.onceNow(PEERS_ASKED_FOR);
-        return voterStorage.isSafeWithoutThisNode();
+        exchange.sendAndWait(PEER_QUERY_TIMEOUT);
+        return voterDiskMonitor.isSafeWithoutThisNode();
     }
 
     /** Asks the members before the engine can vote: if they know a later life of this node, that is final. */
-    private boolean mayTakePart(PeerClient client) throws StartRefusedException {
+    private boolean mayParticipate(PeerClient client) throws StartRefusedException {
         NodeIdentity self = parts.self();
         return new StartupFenceCheck(self, parts.state().header(), client)
-                .mayTakePart(parts.fence(), peerUrls.beforeStart(parts.membersOnDisk()), PEERS_ASKED_FOR, fence, gate);
+                .mayParticipate(
+                        parts.fence(), peerUrls.beforeStart(parts.membersOnDisk()), PEER_QUERY_TIMEOUT, fence, gate);
     }
 
-    private RaftEngine stopped() {
+    private RaftEngine stoppedEngine() {
         return new StoppedEngine(
                 parts.state().header().applied().index(), parts.wal().wal().lastIndex());
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes snapshots of this node, so that its log can be shortened: according to the policy, and when the log has filled
- * the disk. {@link #look} is called about once a second, on one thread.
+ * the disk. {@link #check} is called about once a second, on one thread.
  */
 final class SnapshotScheduler {
     private static final Logger log = LoggerFactory.getLogger(SnapshotScheduler.class);
@@ -55,27 +55,27 @@ final class SnapshotScheduler {
         this.listener = listener;
     }
 
-    void look() {
+    void check() {
         if (running || engine.status().role() == EngineRole.INACTIVE) {
             return;
         }
-        if (!reserve.hasPlenty()) {
-            engine.shortenLog();
+        if (!reserve.hasHeadroom()) {
+            engine.compactLog();
         }
-        long begun = System.nanoTime();
-        if (!isDue(Duration.ofNanos(begun - lastEndNanos))) {
+        long startNanos = System.nanoTime();
+        if (!isDue(Duration.ofNanos(startNanos - lastEndNanos))) {
             return;
         }
         running = true;
         engine.snapshot().whenComplete((manifest, failure) -> {
             lastEndNanos = System.nanoTime();
-            lastDuration = Duration.ofNanos(lastEndNanos - begun);
+            lastDuration = Duration.ofNanos(lastEndNanos - startNanos);
             running = false;
             if (failure != null) {
                 listener.automaticSnapshotFailed();
                 log.warn("automatic snapshot failed, will retry error={}", failure.toString());
             } else {
-                listener.automaticSnapshotMade(lastEndNanos - begun);
+                listener.automaticSnapshotCreated(lastEndNanos - startNanos);
             }
         });
     }
@@ -84,13 +84,13 @@ final class SnapshotScheduler {
         long operations = operationsSinceSnapshot();
         if (reserve.isLow() && reserve.isEnoughWith(deletableLogBytes.getAsLong())) {
             // Clients can write again after it. Until then, there may never be enough operations.
-            return policy.afterAnyOperation().due(operations, sinceLast, lastDuration);
+            return policy.afterAnyOperation().isDue(operations, sinceLast, lastDuration);
         }
         long snapshotIndex =
                 state.newestSnapshot().map(newest -> newest.manifest().index()).orElse(0L);
         boolean logIsLarge = logBytesAfter.applyAsLong(snapshotIndex) >= WAL_BYTES_MAX;
-        return (logIsLarge ? policy.afterAnyOperation() : policy).due(operations, sinceLast, lastDuration)
-                && !isSending();
+        return (logIsLarge ? policy.afterAnyOperation() : policy).isDue(operations, sinceLast, lastDuration)
+                && !isSendingSnapshot();
     }
 
     /**
@@ -99,18 +99,18 @@ final class SnapshotScheduler {
      * the interval would never catch up. The log grows while the next snapshot waits, but not beyond the point where
      * clients could no longer write.
      */
-    private boolean isSending() {
+    private boolean isSendingSnapshot() {
         return engine.progress().values().stream().anyMatch(PeerProgress::installing);
     }
 
     /** Changes applied since the newest snapshot, counted by the revision counter, without its jump at a new epoch. */
     long operationsSinceSnapshot() {
-        StateHeader now = state.header();
+        StateHeader header = state.header();
         Optional<SnapshotManifest> snapshot = state.newestSnapshot().map(PublishedSnapshot::manifest);
         long from = snapshot.map(SnapshotManifest::revision).orElse(0L);
-        if (now.epoch() > snapshot.map(SnapshotManifest::epoch).orElse(0L)) {
-            from = new Command.OpenEpoch(now.epoch()).revisionAfter(from);
+        if (header.epoch() > snapshot.map(SnapshotManifest::epoch).orElse(0L)) {
+            from = new Command.OpenEpoch(header.epoch()).revisionAfter(from);
         }
-        return Math.max(0, now.revision() - from);
+        return Math.max(0, header.revision() - from);
     }
 }

@@ -23,15 +23,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the newest snapshot back once a day, because disks lose bytes without saying so, and the time to learn of it is
  * while the other members still have them. Most tables of a snapshot are the very files of the state. Damage is
- * reported; the data is left alone. {@link #look} is called about once a second.
+ * reported; the data is left alone. {@link #scrubIfDue} is called about once a second.
  */
 final class SnapshotScrubber implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotScrubber.class);
     /** A system property for tests: milliseconds until the first one, and from each to the next. */
-    private static final String INTERVAL = "raftkv.scrubMillis";
+    private static final String INTERVAL_PROPERTY = "raftkv.scrubMillis";
 
-    private static final Duration FIRST_AFTER = Duration.ofHours(1);
-    private static final Duration EVERY = Duration.ofDays(1);
+    private static final Duration INITIAL_DELAY = Duration.ofHours(1);
+    private static final Duration DEFAULT_INTERVAL = Duration.ofDays(1);
     /** So slow that no client notices: 100 GB take two hours. */
     private static final long BYTES_PER_SECOND = 16L << 20;
 
@@ -40,7 +40,7 @@ final class SnapshotScrubber implements AutoCloseable {
     private final Supplier<Optional<PublishedSnapshot>> newest;
     private final NodeListener listener;
     private final LongSupplier nanoClock;
-    private final long everyNanos;
+    private final long intervalNanos;
     private final ExecutorService thread;
     private volatile long nextNanos;
 
@@ -55,26 +55,27 @@ final class SnapshotScrubber implements AutoCloseable {
         this.newest = newest;
         this.listener = listener;
         this.nanoClock = nanoClock;
-        this.everyNanos = TimeUnit.MILLISECONDS.toNanos(Long.getLong(INTERVAL, EVERY.toMillis()));
-        this.nextNanos = nanoClock.getAsLong() + Math.min(everyNanos, FIRST_AFTER.toNanos());
+        this.intervalNanos =
+                TimeUnit.MILLISECONDS.toNanos(Long.getLong(INTERVAL_PROPERTY, DEFAULT_INTERVAL.toMillis()));
+        this.nextNanos = nanoClock.getAsLong() + Math.min(intervalNanos, INITIAL_DELAY.toNanos());
         this.thread = Executors.newSingleThreadExecutor(task -> {
-            Thread created = DaemonThreads.of("raftkv-scrub", task);
+            Thread created = DaemonThreads.create("raftkv-scrub", task);
             created.setPriority(Thread.MIN_PRIORITY);
             return created;
         });
     }
 
-    void look() {
+    void scrubIfDue() {
         if (nanoClock.getAsLong() - nextNanos >= 0) {
-            nextNanos = nanoClock.getAsLong() + everyNanos;
+            nextNanos = nanoClock.getAsLong() + intervalNanos;
             thread.execute(() -> newest.get().ifPresent(this::read));
         }
     }
 
     void read(PublishedSnapshot snapshot) {
-        Throttle pace = new Throttle(System.nanoTime());
+        Throttle throttle = new Throttle(System.nanoTime());
         try (SnapshotHold held = store.hold(snapshot)) {
-            List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), pace::read);
+            List<String> problems = SnapshotVerification.FULL.problems(disk, snapshot.directory(), throttle::read);
             for (String problem : problems) {
                 log.error(
                         "snapshot corrupt: {}. The snapshot shares table files with the live database,"
@@ -83,17 +84,17 @@ final class SnapshotScrubber implements AutoCloseable {
                         problem,
                         snapshot.directory());
             }
-            listener.snapshotScrubbed(pace.bytes(), problems.size());
+            listener.snapshotScrubbed(throttle.bytes(), problems.size());
             if (problems.isEmpty()) {
                 log.info(
                         "snapshot verified index={} bytes={}",
                         snapshot.manifest().index(),
-                        pace.bytes());
+                        throttle.bytes());
             }
         } catch (IOException e) {
             if (!thread.isShutdown()) {
                 log.error("snapshot cannot be read back, its disk may be failing path={}", snapshot.directory(), e);
-                listener.snapshotScrubbed(pace.bytes(), 1);
+                listener.snapshotScrubbed(throttle.bytes(), 1);
             }
         }
     }

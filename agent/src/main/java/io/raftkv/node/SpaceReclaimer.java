@@ -33,21 +33,25 @@ final class SpaceReclaimer implements AutoCloseable {
     private final RaftEngine engine;
     private final DiskReserve reserve;
     private final ServingGate gate;
-    private final Consumer<Throwable> fatal;
+    private final Consumer<Throwable> onFatalError;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-compaction"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-compaction"));
     private CompletableFuture<CompactResponse> requested = CompletableFuture.completedFuture(null);
     private long nextRunNanos = System.nanoTime();
     private long compactedRevision = NEVER;
     private volatile boolean compacting;
 
     SpaceReclaimer(
-            NodeResources parts, RaftEngine engine, DiskReserve reserve, ServingGate gate, Consumer<Throwable> fatal) {
+            NodeResources parts,
+            RaftEngine engine,
+            DiskReserve reserve,
+            ServingGate gate,
+            Consumer<Throwable> onFatalError) {
         this.parts = parts;
         this.engine = engine;
         this.reserve = reserve;
         this.gate = gate;
-        this.fatal = fatal;
+        this.onFatalError = onFatalError;
     }
 
     void start() {
@@ -71,13 +75,13 @@ final class SpaceReclaimer implements AutoCloseable {
         try {
             // A background compaction does not watch the free space, and would fill the disk.
             parts.state().setAutomaticCompaction(!reserve.isLow());
-            if (System.nanoTime() - nextRunNanos < 0 || gate.faultRefusal().isPresent()) {
+            if (System.nanoTime() - nextRunNanos < 0 || gate.faultRejection().isPresent()) {
                 return;
             }
             long startNanos = System.nanoTime();
             if (!reserve.isLow()) {
                 parts.state().flushTombstones();
-            } else if (parts.state().header().revision() != compactedRevision && mayEndShortage()) {
+            } else if (parts.state().header().revision() != compactedRevision && mayRestoreReserve()) {
                 run();
             }
             long now = System.nanoTime();
@@ -91,8 +95,8 @@ final class SpaceReclaimer implements AutoCloseable {
     }
 
     /** Uses an upper bound of the gain. If other programs have filled the disk, the old snapshots stay. */
-    private boolean mayEndShortage() throws IOException {
-        long snapshotBytes = parts.snapshots().found().stream()
+    private boolean mayRestoreReserve() throws IOException {
+        long snapshotBytes = parts.snapshots().candidates().stream()
                 .flatMap(found -> found.snapshot().stream())
                 .mapToLong(snapshot -> snapshot.manifest().sizeBytes())
                 .sum();
@@ -113,10 +117,10 @@ final class SpaceReclaimer implements AutoCloseable {
                     result.durationMs());
             return result;
         } catch (IOException | KeySpaceException | CompletionException e) {
-            if (FsyncFailedException.isBehind(e) && !thread.isShutdown()) {
-                fatal.accept(e);
+            if (FsyncFailedException.isCauseOf(e) && !thread.isShutdown()) {
+                onFatalError.accept(e);
             }
-            throw ManualSnapshots.notMade(e);
+            throw ManualSnapshots.creationError(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");

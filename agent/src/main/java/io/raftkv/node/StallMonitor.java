@@ -36,7 +36,7 @@ final class StallMonitor implements AutoCloseable {
     private final BooleanSupplier writesWaiting;
     private final Predicate<PeerAddress> reportsStall;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-stall-monitor"));
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-stall-monitor"));
     private EngineStatus previous;
     private boolean wasStalled;
     private int checksWithoutProgress;
@@ -51,33 +51,36 @@ final class StallMonitor implements AutoCloseable {
         this.previous = engine.status();
     }
 
-    void start(Consumer<Throwable> fatal) {
+    void start(Consumer<Throwable> onFatalError) {
         Runnable guarded = () -> {
             try {
                 check();
             } catch (RuntimeException e) {
                 log.warn("stall check failed, will retry error={}", e.toString());
             } catch (Error e) {
-                fatal.accept(e);
+                onFatalError.accept(e);
             }
         };
         thread.scheduleWithFixedDelay(guarded, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void check() {
-        EngineStatus now = engine.status();
-        boolean leads = now.role() == EngineRole.LEADER;
-        boolean waiting = now.lastLogIndex() > now.commitIndex() || writesWaiting.getAsBoolean();
-        boolean advanced = now.appliedIndex() != previous.appliedIndex();
-        checksWithoutProgress = leads && waiting && !advanced ? checksWithoutProgress + 1 : 0;
+        EngineStatus current = engine.status();
+        boolean isLeader = current.role() == EngineRole.LEADER;
+        boolean waiting = current.lastLogIndex() > current.commitIndex() || writesWaiting.getAsBoolean();
+        boolean advanced = current.appliedIndex() != previous.appliedIndex();
+        checksWithoutProgress = isLeader && waiting && !advanced ? checksWithoutProgress + 1 : 0;
         stuck = checksWithoutProgress >= CHECKS_WITHOUT_PROGRESS_MAX;
 
         boolean stalled = engine.diskStall().isPresent();
-        if (leads && stalled && wasStalled && canOthersCommit(now.membership().voters())) {
+        if (isLeader
+                && stalled
+                && wasStalled
+                && canOthersCommit(current.membership().voters())) {
             engine.stepDown();
         }
         wasStalled = stalled;
-        previous = now;
+        previous = current;
     }
 
     /** If the other disks are no faster, an election would only stop the reads that this leader can still serve. */

@@ -42,7 +42,7 @@ public final class StatsCollector {
     private final NodeIdentity self;
     private final Path dataDirectory;
     private final Wal wal;
-    private final WalCounters walFigures;
+    private final WalCounters walCounters;
     private final ReadCache cache;
     private final DiskReserve reserve;
     private final Supplier<Optional<PublishedSnapshot>> newestSnapshot;
@@ -52,21 +52,21 @@ public final class StatsCollector {
             NodeIdentity self,
             Path dataDirectory,
             Wal wal,
-            WalCounters walFigures,
+            WalCounters walCounters,
             ReadCache cache,
             DiskReserve reserve,
             Supplier<Optional<PublishedSnapshot>> newestSnapshot) {
         this.self = self;
         this.dataDirectory = dataDirectory;
         this.wal = wal;
-        this.walFigures = walFigures;
+        this.walCounters = walCounters;
         this.cache = cache;
         this.reserve = reserve;
         this.newestSnapshot = newestSnapshot;
     }
 
     StatsResponse stats(
-            EngineStatus engine, StateHeader state, LeaderResponse leader, int tolerates, boolean draining) {
+            EngineStatus engine, StateHeader state, LeaderResponse leader, int failureTolerance, boolean draining) {
         ReadCacheStats cached = cache.stats();
         Optional<SnapshotManifest> snapshot = newestSnapshot.get().map(PublishedSnapshot::manifest);
         return new StatsResponse(
@@ -93,7 +93,7 @@ public final class StatsCollector {
                         cached.hitRate(),
                         cached.evictions()),
                 walStats(),
-                raftStats(engine, leader, tolerates, snapshot),
+                raftStats(engine, leader, failureTolerance, snapshot),
                 new SnapshotStats(
                         snapshotCount(),
                         snapshot.map(SnapshotManifest::index).orElse(0L),
@@ -141,13 +141,13 @@ public final class StatsCollector {
                 wal.segments().size(),
                 wal.firstIndex(),
                 wal.lastIndex(),
-                walFigures.forces(),
-                walFigures.entries(),
-                walFigures.bytes());
+                walCounters.fsyncs(),
+                walCounters.entries(),
+                walCounters.bytes());
     }
 
     private static RaftStats raftStats(
-            EngineStatus engine, LeaderResponse leader, int tolerates, Optional<SnapshotManifest> snapshot) {
+            EngineStatus engine, LeaderResponse leader, int failureTolerance, Optional<SnapshotManifest> snapshot) {
         return new RaftStats(
                 leader.state(),
                 leader.leader(),
@@ -161,7 +161,7 @@ public final class StatsCollector {
                                 - snapshot.map(SnapshotManifest::index).orElse(0L)),
                 engine.membership().voters().size(),
                 engine.membership().nonvoters().size(),
-                tolerates);
+                failureTolerance);
     }
 
     private int snapshotCount() {

@@ -10,42 +10,42 @@ import java.util.function.Supplier;
  * begun waits a moment for others. Each caller's round still begins after its call.
  */
 final class ThrottledReadIndex {
-    static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     /** So many are worth a round at once. */
-    static final int CALLERS = 16;
+    static final int BATCH_SIZE = 16;
 
     private final Supplier<CompletableFuture<Long>> round;
-    private final long apartNanos;
+    private final long minIntervalNanos;
     private long lastNanos;
     private CompletableFuture<Long> next;
     private int callers;
 
-    ThrottledReadIndex(Supplier<CompletableFuture<Long>> round, long apartNanos) {
+    ThrottledReadIndex(Supplier<CompletableFuture<Long>> round, long minIntervalNanos) {
         this.round = round;
-        this.apartNanos = apartNanos;
-        this.lastNanos = System.nanoTime() - apartNanos;
+        this.minIntervalNanos = minIntervalNanos;
+        this.lastNanos = System.nanoTime() - minIntervalNanos;
     }
 
     CompletableFuture<Long> join() {
         CompletableFuture<Long> shared;
-        long restNanos;
-        int place;
+        long remainingNanos;
+        int position;
         synchronized (this) {
             next = next == null ? new CompletableFuture<>() : next;
             shared = next;
-            restNanos = apartNanos - (System.nanoTime() - lastNanos);
-            place = ++callers;
+            remainingNanos = minIntervalNanos - (System.nanoTime() - lastNanos);
+            position = ++callers;
         }
-        if (restNanos <= 0 || place == CALLERS) {
-            begin(shared);
-        } else if (place == 1) {
-            CompletableFuture.delayedExecutor(restNanos, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(() -> begin(shared));
+        if (remainingNanos <= 0 || position == BATCH_SIZE) {
+            startRound(shared);
+        } else if (position == 1) {
+            CompletableFuture.delayedExecutor(remainingNanos, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(() -> startRound(shared));
         }
         return shared;
     }
 
-    private void begin(CompletableFuture<Long> shared) {
+    private void startRound(CompletableFuture<Long> shared) {
         synchronized (this) {
             if (next != shared) {
                 return;

@@ -4,18 +4,18 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts what the log did since this process started. */
 public final class WalCounters {
-    private final LongAdder forces = new LongAdder();
+    private final LongAdder fsyncs = new LongAdder();
     private final LongAdder entries = new LongAdder();
     private final LongAdder bytes = new LongAdder();
 
     public void appended(int appendedEntries, long appendedBytes) {
-        forces.increment();
+        fsyncs.increment();
         entries.add(appendedEntries);
         bytes.add(appendedBytes);
     }
 
-    public long forces() {
-        return forces.sum();
+    public long fsyncs() {
+        return fsyncs.sum();
     }
 
     public long entries() {

@@ -24,23 +24,23 @@ final class WatchNodeAdapter implements WatchBackend {
     }
 
     /** Before the first client comes. */
-    void started(RaftEngine engine, LeaderTracker leadership, KvService keys, Duration requestTimeout) {
-        running = new Running(engine, new ReadBarrier(engine, requestTimeout), leadership, keys);
+    void attach(RaftEngine engine, LeaderTracker leaderTracker, KvService keys, Duration requestTimeout) {
+        running = new Running(engine, new ReadBarrier(engine, requestTimeout), leaderTracker, keys);
     }
 
     @Override
-    public Optional<ApiException> refusal() {
-        return gate.refusal();
+    public Optional<ApiException> rejection() {
+        return gate.rejection();
     }
 
     @Override
-    public boolean leads() {
-        return running.engine().leads();
+    public boolean isLeader() {
+        return running.engine().isLeader();
     }
 
     @Override
-    public CompletableFuture<?> confirm() {
-        return running.barrier().pass().exceptionally(failure -> {
+    public CompletableFuture<?> awaitReadIndex() {
+        return running.barrier().await().exceptionally(failure -> {
             throw new ApiException(
                     running.leadership().readFailure(failure).code(),
                     "this node cannot confirm that it has every acknowledged write: try again, or use another node");
@@ -48,18 +48,18 @@ final class WatchNodeAdapter implements WatchBackend {
     }
 
     @Override
-    public CompletableFuture<Long> promptLeader() {
-        return running.engine().readIndexAlone();
+    public CompletableFuture<Long> pollCommitIndex() {
+        return running.engine().readIndexUncoalesced();
     }
 
     @Override
-    public CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int keysMax, long bytesMax) {
         return running.keys()
                 .list(new ListQuery(range, false, keysMax, values, bytesMax), ReadConsistency.STALE)
                 .thenApply(page -> new RangeContents(
                         page.revision(),
                         page.items().stream()
-                                .map(item -> KeyChangeEvent.present(item.key(), item.revision(), item.value()))
+                                .map(item -> KeyChangeEvent.initial(item.key(), item.revision(), item.value()))
                                 .toList(),
                         !page.hasMore()));
     }

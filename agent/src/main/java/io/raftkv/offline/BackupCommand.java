@@ -100,15 +100,15 @@ final class BackupCommand extends OfflineSubcommand {
             boolean alone,
             long sizeBytes,
             String words) {
-        static BackupSummary of(OfflineBackupPlan choice) {
+        static BackupSummary of(OfflineBackupPlan plan) {
             return new BackupSummary(
-                    choice.reading().path().toString(),
-                    choice.reading().clusterId().map(Object::toString).orElse(null),
-                    choice.lastIndex(),
-                    choice.leftOut(),
-                    choice.alone(),
-                    choice.sizeBytes(),
-                    choice.words());
+                    plan.reading().path().toString(),
+                    plan.reading().clusterId().map(Object::toString).orElse(null),
+                    plan.lastIndex(),
+                    plan.leftOut(),
+                    plan.alone(),
+                    plan.sizeBytes(),
+                    plan.describe());
         }
 
         TextOutputBuilder lines() {
@@ -121,10 +121,10 @@ final class BackupCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            DataDirectoryReport reading = stopped.reading(disk);
-            sayDamage(reading);
-            return backUp(reading);
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            DataDirectoryReport report = stopped.inspect(disk);
+            warnIfCorrupt(report);
+            return backUp(report);
         } catch (FileAlreadyExistsException e) {
             throw new OfflineException(AgentExitCode.REFUSED, archive + " already exists", "choose another file name");
         } catch (SnapshotInvalidException | WalCorruptException | BackupInvalidException e) {
@@ -135,16 +135,16 @@ final class BackupCommand extends OfflineSubcommand {
         }
     }
 
-    private AgentExitCode backUp(DataDirectoryReport reading) throws IOException {
-        OfflineBackupPlan choice = OfflineBackupPlan.of(disk, reading, wholeLog);
-        BackupSummary backup = BackupSummary.of(choice);
+    private AgentExitCode backUp(DataDirectoryReport report) throws IOException {
+        OfflineBackupPlan plan = OfflineBackupPlan.of(disk, report, wholeLog);
+        BackupSummary backup = BackupSummary.of(plan);
         if (dryRun) {
             print("OfflineBackup", backup, backup.lines());
             return AgentExitCode.OK;
         }
-        try (OfflineBackupFiles material = OfflineBackupFiles.of(disk, choice, workDirectory.path())) {
+        try (OfflineBackupFiles files = OfflineBackupFiles.of(disk, plan, workDirectory.path())) {
             PreparedBackup prepared =
-                    PreparedBackup.of(disk, material.source(), Clock.systemUTC().instant());
+                    PreparedBackup.of(disk, files.source(), Clock.systemUTC().instant());
             if (archive.equals(STANDARD_OUTPUT)) {
                 try (OutputStream out =
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
@@ -178,61 +178,62 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         /** @param wholeLog also take entries that are not known to be committed */
-        static OfflineBackupPlan of(Disk disk, DataDirectoryReport reading, boolean wholeLog) throws IOException {
-            requireWholeLog(reading);
-            RecoverableRange reach = RecoverableRange.of(reading);
-            long limit = wholeLog ? Long.MAX_VALUE : reach.knownCommitted();
-            List<Candidate> candidates = reach.reachOfBases().entrySet().stream()
+        static OfflineBackupPlan of(Disk disk, DataDirectoryReport report, boolean wholeLog) throws IOException {
+            requireIntactLog(report);
+            RecoverableRange recoverableRange = RecoverableRange.of(report);
+            long limit = wholeLog ? Long.MAX_VALUE : recoverableRange.knownCommitted();
+            List<Candidate> candidates = recoverableRange.lastIndexByBase().entrySet().stream()
                     .map(each -> new Candidate(each.getKey(), Math.min(each.getValue(), limit)))
                     .filter(candidate -> candidate.last() > 0)
                     .sorted(Candidate.BEST)
                     .toList();
             for (Candidate candidate : candidates) {
-                if (isWhole(disk, candidate.base())) {
-                    long highest = reach.highest().orElse(0L);
+                if (isIntact(disk, candidate.base())) {
+                    long highest = recoverableRange.highest().orElse(0L);
                     return new OfflineBackupPlan(
-                            reading,
-                            reading.isLoneVoter(),
+                            report,
+                            report.isLoneVoter(),
                             candidate.base(),
                             candidate.last(),
                             highest - candidate.last());
                 }
             }
-            if (candidates.isEmpty() && reach.highest().orElse(0L) > 0) {
+            if (candidates.isEmpty() && recoverableRange.highest().orElse(0L) > 0) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
-                        reading.path()
+                        report.path()
                                 + " belongs to a member that never created a snapshot. Only the other members know"
                                 + " which entries of its log are committed",
                         "back up the running cluster, or add --whole-log to include every entry");
             }
-            throw RebuiltState.damaged(
-                    reading, reading.path() + " has no intact snapshot, and its log does not start at entry 1");
+            throw RebuiltState.corruptionError(
+                    report, report.path() + " has no intact snapshot, and its log does not start at entry 1");
         }
 
         /** A backup up to the damage would contain old data, and nobody who finds the archive later would know. */
-        private static void requireWholeLog(DataDirectoryReport reading) throws OfflineException {
-            if (reading.identity().isPresent()
-                    && reading.log().isEmpty()
-                    && reading.refusal().isPresent()) {
+        private static void requireIntactLog(DataDirectoryReport report) throws OfflineException {
+            if (report.identity().isPresent()
+                    && report.log().isEmpty()
+                    && report.refusal().isPresent()) {
                 throw new OfflineException(
                         AgentExitCode.DAMAGED,
-                        "this node's log is missing: " + reading.refusal().get().reason(),
-                        reading.refusal().get().remedy());
+                        "this node's log is missing: " + report.refusal().get().reason(),
+                        report.refusal().get().remedy());
             }
-            Optional<WalVerdict> damage = reading.log().map(WalReport::verdict).filter(verdict -> !verdict.usable());
-            if (damage.isPresent()) {
+            Optional<WalVerdict> corruption =
+                    report.log().map(WalReport::verdict).filter(verdict -> !verdict.usable());
+            if (corruption.isPresent()) {
                 throw new OfflineException(
                         AgentExitCode.DAMAGED,
-                        "the log is corrupt: " + damage.get().describe(),
-                        "raftkv-agent offline repair --to DIR " + reading.path()
+                        "the log is corrupt: " + corruption.get().describe(),
+                        "raftkv-agent offline repair --to DIR " + report.path()
                                 + " to copy what is still readable into DIR, then back up DIR");
             }
         }
 
-        private static boolean isWhole(Disk disk, ReplayBase base) throws IOException {
+        private static boolean isIntact(Disk disk, ReplayBase base) throws IOException {
             Optional<Path> snapshot = base.snapshot().map(PublishedSnapshot::directory);
-            return snapshot.isEmpty() || SnapshotVerification.FULL.isPassedBy(disk, snapshot.get());
+            return snapshot.isEmpty() || SnapshotVerification.FULL.isValid(disk, snapshot.get());
         }
 
         /** At least the size of the files in the archive. */
@@ -245,7 +246,7 @@ final class BackupCommand extends OfflineSubcommand {
         }
 
         /** How much of the node's data it contains, for people. */
-        String words() {
+        String describe() {
             String end = "up to index " + lastIndex;
             if (leftOut > 0) {
                 return end + ", the last entry known to be committed; " + leftOut
@@ -261,7 +262,7 @@ final class BackupCommand extends OfflineSubcommand {
      * made here, in a temporary directory that is deleted on close.
      */
     record OfflineBackupFiles(BackupSource source, Optional<TemporaryDirectory> built) implements AutoCloseable {
-        private static final String MAKER = "raftkv-agent offline backup";
+        private static final String CREATED_BY = "raftkv-agent offline backup";
 
         /**
          * Reads every key of the state that is backed up.
@@ -269,54 +270,54 @@ final class BackupCommand extends OfflineSubcommand {
          * @param workDirectory where states are rebuilt
          * @throws OfflineException if the keys do not match what the state says about itself
          */
-        static OfflineBackupFiles of(Disk disk, OfflineBackupPlan choice, Path workDirectory) throws IOException {
-            Optional<PublishedSnapshot> snapshot = choice.base().snapshot();
+        static OfflineBackupFiles of(Disk disk, OfflineBackupPlan plan, Path workDirectory) throws IOException {
+            Optional<PublishedSnapshot> snapshot = plan.base().snapshot();
             if (snapshot.isEmpty()) {
-                return built(disk, choice, workDirectory);
+                return built(disk, plan, workDirectory);
             }
             try (RebuiltState state =
-                    RebuiltState.of(disk, choice.reading(), choice.base(), choice.lastIndex(), workDirectory)) {
-                state.verifiedTotals(choice.reading());
+                    RebuiltState.of(disk, plan.reading(), plan.base(), plan.lastIndex(), workDirectory)) {
+                state.verifyTotals(plan.reading());
                 return new OfflineBackupFiles(
-                        source(choice, snapshot.get().directory(), state.header()), Optional.empty());
+                        source(plan, snapshot.get().directory(), state.header()), Optional.empty());
             }
         }
 
-        private static OfflineBackupFiles built(Disk disk, OfflineBackupPlan choice, Path workDirectory)
+        private static OfflineBackupFiles built(Disk disk, OfflineBackupPlan plan, Path workDirectory)
                 throws IOException {
-            TemporaryDirectory directory = TemporaryDirectory.in(workDirectory, disk, "raftkv-offline-");
+            TemporaryDirectory directory = TemporaryDirectory.createIn(workDirectory, disk, "raftkv-offline-");
             try (DisposableState state =
                     DisposableState.empty(disk, directory.path().resolve("state"), RebuiltState.OPTIONS)) {
                 StateHeader header =
-                        WalReplayer.run(disk, choice.reading().path(), choice.lastIndex(), new KvStateMachine(state));
+                        WalReplayer.run(disk, plan.reading().path(), plan.lastIndex(), new KvStateMachine(state));
                 Check.invariant(StateTotals.of(state).matches(header), "the rebuilt state does not match its header");
                 SnapshotPublisher publisher = new SnapshotPublisher(disk, new SnapshotStore(disk, directory.path()));
-                PublishedSnapshot snapshot = publisher.create(state, origin(disk, choice.reading(), header));
-                return new OfflineBackupFiles(source(choice, snapshot.directory(), header), Optional.of(directory));
+                PublishedSnapshot snapshot = publisher.create(state, origin(disk, plan.reading(), header));
+                return new OfflineBackupFiles(source(plan, snapshot.directory(), header), Optional.of(directory));
             } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
             }
         }
 
-        private static SnapshotOrigin origin(Disk disk, DataDirectoryReport reading, StateHeader header)
+        private static SnapshotOrigin origin(Disk disk, DataDirectoryReport report, StateHeader header)
                 throws IOException {
-            ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, reading);
-            List<SnapshotMember> members = OfflineNodeReport.members(reading, records).stream()
+            ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, report);
+            List<SnapshotMember> members = OfflineNodeReport.members(report, records).stream()
                     .map(member -> new SnapshotMember(
                             member.name(), member.address(), records.httpOf(member.address()), member.suffrage()))
                     .toList();
-            UUID clusterId = reading.clusterId()
-                    .orElseThrow(() -> RebuiltState.damaged(
-                            reading, reading.path() + " does not record which cluster it belongs to"));
-            return new SnapshotOrigin(clusterId, header.epoch(), MAKER, state -> members);
+            UUID clusterId = report.clusterId()
+                    .orElseThrow(() -> RebuiltState.corruptionError(
+                            report, report.path() + " does not record which cluster it belongs to"));
+            return new SnapshotOrigin(clusterId, header.epoch(), CREATED_BY, state -> members);
         }
 
-        private static BackupSource source(OfflineBackupPlan choice, Path snapshot, StateHeader end) {
+        private static BackupSource source(OfflineBackupPlan plan, Path snapshot, StateHeader end) {
             ArchivedState state = new ArchivedState(
                     end.applied().index(), end.keyCount(), end.hash().toHex());
             return new BackupSource(
-                    new BackupStart.Snapshot(snapshot), choice.reading().path(), state, MAKER);
+                    new BackupStart.Snapshot(snapshot), plan.reading().path(), state, CREATED_BY);
         }
 
         @Override

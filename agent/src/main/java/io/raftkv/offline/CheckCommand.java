@@ -27,8 +27,8 @@ final class CheckCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            IntegrityReport result = IntegrityChecker.of(disk, stopped.reading(disk));
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            IntegrityReport result = IntegrityChecker.of(disk, stopped.inspect(disk));
             print("CheckResult", result, result.lines());
             return result.exitCode();
         }

@@ -54,13 +54,13 @@ final class DiffCommand extends OfflineSubcommand {
                     "both directories are " + directoryA,
                     "specify the data directories of two members");
         }
-        try (LockedDataDirectory a = LockedDataDirectory.toRead(disk, directoryA);
-                LockedDataDirectory b = LockedDataDirectory.toRead(disk, directoryB)) {
-            DataDirectoryReport readingA = a.reading(disk);
-            DataDirectoryReport readingB = b.reading(disk);
-            sayDamage(readingA);
-            sayDamage(readingB);
-            ReplicaComparison comparison = ReplicaComparison.of(disk, readingA, readingB, limit, workDirectory.path());
+        try (LockedDataDirectory a = LockedDataDirectory.openForReading(disk, directoryA);
+                LockedDataDirectory b = LockedDataDirectory.openForReading(disk, directoryB)) {
+            DataDirectoryReport reportA = a.inspect(disk);
+            DataDirectoryReport reportB = b.inspect(disk);
+            warnIfCorrupt(reportA);
+            warnIfCorrupt(reportB);
+            ReplicaComparison comparison = ReplicaComparison.of(disk, reportA, reportB, limit, workDirectory.path());
             print("Comparison", comparison, comparison.lines());
             return comparison.same() ? AgentExitCode.OK : AgentExitCode.DIFFERENT;
         }
@@ -89,18 +89,18 @@ final class DiffCommand extends OfflineSubcommand {
         static ReplicaComparison of(
                 Disk disk, DataDirectoryReport a, DataDirectoryReport b, int limit, Path workDirectory)
                 throws IOException {
-            requireOneCluster(a, b);
-            RecoverableRange reachOfA = RecoverableRange.of(a);
-            RecoverableRange reachOfB = RecoverableRange.of(b);
-            EpochLogPosition place = common(a, reachOfA, b, reachOfB);
-            long index = place.index();
+            requireSameCluster(a, b);
+            RecoverableRange rangeA = RecoverableRange.of(a);
+            RecoverableRange rangeB = RecoverableRange.of(b);
+            EpochLogPosition epochLogPosition = lastCommonPosition(a, rangeA, b, rangeB);
+            long index = epochLogPosition.index();
             try (RebuiltState stateOfA =
-                            RebuiltState.of(disk, a, reachOfA.baseOf(index).orElseThrow(), index, workDirectory);
+                            RebuiltState.of(disk, a, rangeA.baseOf(index).orElseThrow(), index, workDirectory);
                     RebuiltState stateOfB =
-                            RebuiltState.of(disk, b, reachOfB.baseOf(index).orElseThrow(), index, workDirectory)) {
+                            RebuiltState.of(disk, b, rangeB.baseOf(index).orElseThrow(), index, workDirectory)) {
                 // Counted from the keys, because a wrong header must not make two states look equal.
-                stateOfA.verifiedTotals(a);
-                stateOfB.verifiedTotals(b);
+                stateOfA.verifyTotals(a);
+                stateOfB.verifyTotals(b);
                 boolean same = stateOfA.header().hash().equals(stateOfB.header().hash())
                         && stateOfA.header().revision() == stateOfB.header().revision();
                 StateDiff diff =
@@ -108,26 +108,26 @@ final class DiffCommand extends OfflineSubcommand {
                 return new ReplicaComparison(
                         a.clusterId().map(Object::toString).orElse(null),
                         index,
-                        place.term(),
-                        place.epoch(),
+                        epochLogPosition.term(),
+                        epochLogPosition.epoch(),
                         same,
-                        side(a, reachOfA, stateOfA),
-                        side(b, reachOfB, stateOfB),
+                        side(a, rangeA, stateOfA),
+                        side(b, rangeB, stateOfB),
                         diff.count(),
-                        diff.first());
+                        diff.firstDifferences());
             }
         }
 
-        private static Side side(DataDirectoryReport reading, RecoverableRange reach, RebuiltState state) {
+        private static Side side(DataDirectoryReport report, RecoverableRange recoverableRange, RebuiltState state) {
             return new Side(
-                    reading.path().toString(),
+                    report.path().toString(),
                     state.header().hash().toHex(),
                     state.header().keyCount(),
                     state.header().revision(),
-                    reach.highest().orElse(0L));
+                    recoverableRange.highest().orElse(0L));
         }
 
-        private static void requireOneCluster(DataDirectoryReport a, DataDirectoryReport b) throws OfflineException {
+        private static void requireSameCluster(DataDirectoryReport a, DataDirectoryReport b) throws OfflineException {
             if (!a.clusterId().equals(b.clusterId())) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
@@ -138,15 +138,15 @@ final class DiffCommand extends OfflineSubcommand {
             }
         }
 
-        private static EpochLogPosition common(
+        private static EpochLogPosition lastCommonPosition(
                 DataDirectoryReport a, RecoverableRange ofA, DataDirectoryReport b, RecoverableRange ofB)
                 throws OfflineException {
             long highest = Math.min(ofA.highest().orElse(-1L), ofB.highest().orElse(-1L));
             long lowest = Math.max(ofA.lowest().orElse(0L), ofB.lowest().orElse(0L));
             for (long index = highest; index >= lowest; index--) {
                 if (ofA.baseOf(index).isPresent() && ofB.baseOf(index).isPresent()) {
-                    Optional<EpochLogPosition> place = ofA.placeOf(index);
-                    if (place.isPresent() && place.equals(ofB.placeOf(index))) {
+                    Optional<EpochLogPosition> place = ofA.positionOf(index);
+                    if (place.isPresent() && place.equals(ofB.positionOf(index))) {
                         return place.get();
                     }
                 }
@@ -154,25 +154,25 @@ final class DiffCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     "there is no index at which both nodes can be rebuilt and have the same history: " + a.path()
-                            + " has " + ofA.text() + "; " + b.path() + " has " + ofB.text(),
+                            + " has " + ofA.describe() + "; " + b.path() + " has " + ofB.describe(),
                     "start both, wait until they have caught up, stop them, and compare again");
         }
 
         TextOutputBuilder lines() {
-            TextOutputBuilder lines = new TextOutputBuilder()
+            TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                     .field("result", same ? "same" : "DIFFERENT: " + differingKeys + " keys")
                     .field("at index", index + " (term " + term + ", epoch " + epoch + ")")
                     .field("cluster", clusterId)
                     .table(
                             List.of("", "DATA DIR", "STATE HASH", "KEYS", "REVISION", "REACHES"),
                             List.of(row("A", a), row("B", b)));
-            lines.table(
+            textOutputBuilder.table(
                     List.of("SPACE", "KEY", "A", "B", "DIFFERENCE"),
                     differences.stream().map(ReplicaComparison::row).toList());
             if (differingKeys > differences.size()) {
-                lines.line("… and " + (differingKeys - differences.size()) + " more (--limit)");
+                textOutputBuilder.line("… and " + (differingKeys - differences.size()) + " more (--limit)");
             }
-            return lines;
+            return textOutputBuilder;
         }
 
         private static List<String> row(String name, Side side) {

@@ -110,21 +110,21 @@ record DumpedEntry(
     }
 
     TextOutputBuilder lines() {
-        TextOutputBuilder lines = new TextOutputBuilder()
+        TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                 .line(index + "  term " + term + "  " + type + "  "
                         + (stampMillis == null ? "" : TextOutputBuilder.time(stampMillis) + "  ") + file + " at byte "
                         + offset
                         + ", "
                         + lengthBytes + " bytes");
-        changes.forEach(change -> lines.line("    " + change.text()));
+        changes.forEach(change -> textOutputBuilder.line("    " + change.text()));
         if (type.equals("configuration") && problem == null) {
-            lines.line("    voters " + String.join(", ", voters)
+            textOutputBuilder.line("    voters " + String.join(", ", voters)
                     + (nonvoters.isEmpty() ? "" : "  nonvoters " + String.join(", ", nonvoters)));
         }
         if (problem != null) {
-            lines.line("    cannot be decoded: " + problem);
+            textOutputBuilder.line("    cannot be decoded: " + problem);
         }
-        return lines;
+        return textOutputBuilder;
     }
 
     /**
@@ -149,31 +149,38 @@ record DumpedEntry(
             Long ttlMs,
             Long session) {
 
-        static DumpedChange of(KeyNamespace space, Condition condition) {
+        static DumpedChange of(KeyNamespace keyNamespace, Condition condition) {
             return condition instanceof Condition.RevisionIs revision
-                    ? ofKey("if_revision", space, condition.key(), revision.revision())
-                    : ofKey("if_exists", space, condition.key(), null);
+                    ? ofKey("if_revision", keyNamespace, condition.key(), revision.revision())
+                    : ofKey("if_exists", keyNamespace, condition.key(), null);
         }
 
-        static DumpedChange of(KeyNamespace space, Mutation mutation, boolean values) {
+        static DumpedChange of(KeyNamespace keyNamespace, Mutation mutation, boolean values) {
             if (!(mutation instanceof Mutation.Put put)) {
-                return ofKey("delete", space, mutation.key(), null);
+                return ofKey("delete", keyNamespace, mutation.key(), null);
             }
             return new DumpedChange(
                     "put",
-                    PrintableBytes.name(space),
+                    PrintableBytes.spaceName(keyNamespace),
                     PrintableBytes.of(put.key()),
                     put.value().length(),
                     // Cluster records may contain secrets, even if only as hashes.
-                    values && space == KeyNamespace.DATA ? PrintableBytes.of(put.value()) : null,
+                    values && keyNamespace == KeyNamespace.DATA ? PrintableBytes.of(put.value()) : null,
                     null,
                     put.lifetime() instanceof ExpiryPolicy.Ttl ttl ? ttl.millis() : null,
                     put.lifetime() instanceof ExpiryPolicy.Session bound ? bound.id() : null);
         }
 
-        static DumpedChange ofKey(String what, KeyNamespace space, Bytes key, Long revision) {
+        static DumpedChange ofKey(String what, KeyNamespace keyNamespace, Bytes key, Long revision) {
             return new DumpedChange(
-                    what, PrintableBytes.name(space), PrintableBytes.of(key), null, null, revision, null, null);
+                    what,
+                    PrintableBytes.spaceName(keyNamespace),
+                    PrintableBytes.of(key),
+                    null,
+                    null,
+                    revision,
+                    null,
+                    null);
         }
 
         static DumpedChange numbered(String what, Long number) {

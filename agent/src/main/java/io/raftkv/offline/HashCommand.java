@@ -71,11 +71,11 @@ final class HashCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.REFUSED, "standard input ended before a line arrived", "run it without --when-told");
         }
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            DataDirectoryReport reading = stopped.readingWithoutDigests(disk);
-            sayDamage(reading);
-            StateHashReport figures = StateHashReport.at(disk, reading, index, workDirectory.path(), sampleSize, seed);
-            print("StateHash", figures, figures.lines());
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
+            warnIfCorrupt(report);
+            StateHashReport result = StateHashReport.at(disk, report, index, workDirectory.path(), sampleSize, seed);
+            print("StateHash", result, result.lines());
             return AgentExitCode.OK;
         }
     }
@@ -90,7 +90,7 @@ final class HashCommand extends OfflineSubcommand {
         private final KeySpaceReader reader;
         private final int size;
         private final long seed;
-        private final PriorityQueue<Candidate> picked = new PriorityQueue<>(Comparator.reverseOrder());
+        private final PriorityQueue<Candidate> candidates = new PriorityQueue<>(Comparator.reverseOrder());
         /**
          * Keys with a higher rank are certainly not in the sample. Nearly all keys are, so this is checked without the
          * lock.
@@ -102,7 +102,7 @@ final class HashCommand extends OfflineSubcommand {
             Check.argument(size >= 0, "a sample of %s keys", size);
             this.reader = reader;
             this.size = size;
-            this.seed = mixed(seed);
+            this.seed = mix(seed);
         }
 
         private record Candidate(long rank, Bytes key, long revision) implements Comparable<Candidate> {
@@ -118,7 +118,7 @@ final class HashCommand extends OfflineSubcommand {
 
         /** Of the data space, in the order of the keys; all of them when there are no more than were asked for. */
         synchronized List<SampledKey> keys() {
-            return picked.stream()
+            return candidates.stream()
                     .sorted(Comparator.comparing(Candidate::key))
                     .map(one -> {
                         PrintableBytes shown = PrintableBytes.of(one.key());
@@ -127,18 +127,20 @@ final class HashCommand extends OfflineSubcommand {
                     .toList();
         }
 
-        private void look(Bytes key, StoredValue value) {
+        private void offer(Bytes key, StoredValue value) {
             long rank = rank(key);
             if (rank <= highestRank) {
-                pick(new Candidate(rank, key, value.revision()));
+                add(new Candidate(rank, key, value.revision()));
             }
         }
 
-        private synchronized void pick(Candidate one) {
-            picked.add(one);
-            if (picked.size() > size) {
-                picked.poll();
-                highestRank = picked.isEmpty() ? Long.MIN_VALUE : picked.peek().rank();
+        private synchronized void add(Candidate one) {
+            candidates.add(one);
+            if (candidates.size() > size) {
+                candidates.poll();
+                highestRank = candidates.isEmpty()
+                        ? Long.MIN_VALUE
+                        : candidates.peek().rank();
             }
         }
 
@@ -148,35 +150,35 @@ final class HashCommand extends OfflineSubcommand {
             for (byte one : key.unsafeArray()) {
                 hash = (hash ^ one & 0xff) * 0x100000001b3L;
             }
-            return mixed(hash);
+            return mix(hash);
         }
 
         /** The finalizer of SplitMix64: every bit of the input moves every bit of the result. */
-        private static long mixed(long bits) {
+        private static long mix(long bits) {
             long first = (bits ^ bits >>> 30) * 0xbf58476d1ce4e5b9L;
             long second = (first ^ first >>> 27) * 0x94d049bb133111ebL;
             return second ^ second >>> 31;
         }
 
         @Override
-        public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-            boolean sampled = space == KeyNamespace.DATA && size > 0;
-            reader.scan(space, range, reverse, (key, value) -> {
+        public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+            boolean sampled = keyNamespace == KeyNamespace.DATA && size > 0;
+            reader.scan(keyNamespace, range, reverse, (key, value) -> {
                 if (sampled) {
-                    look(key, value);
+                    offer(key, value);
                 }
                 return visitor.visit(key, value);
             });
         }
 
         @Override
-        public List<KeyRange> parts(int count) {
-            return reader.parts(count);
+        public List<KeyRange> splitRanges(int count) {
+            return reader.splitRanges(count);
         }
 
         @Override
-        public StoredValue get(KeyNamespace space, Bytes key) {
-            return reader.get(space, key);
+        public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+            return reader.get(keyNamespace, key);
         }
 
         @Override

@@ -90,11 +90,11 @@ final class HistoryCommand extends OfflineSubcommand {
     AgentExitCode run() throws IOException {
         requireNotNegative("--values", valueBytes, 100);
         HistoryKeyFilter selection = selection();
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            DataDirectoryReport reading = stopped.readingWithoutDigests(disk);
-            sayDamage(reading);
-            new KeyHistoryReplay(disk, reading, workDirectory.path(), selection, new PrintingListener())
-                    .tell(
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            DataDirectoryReport report = stopped.inspectWithoutDigests(disk);
+            warnIfCorrupt(report);
+            new KeyHistoryReplay(disk, report, workDirectory.path(), selection, new PrintingListener())
+                    .replay(
                             new ReplayPeriod(Optional.ofNullable(since), Optional.ofNullable(until)),
                             Optional.ofNullable(earlierState),
                             Optional.ofNullable(keptState));
@@ -127,15 +127,15 @@ final class HistoryCommand extends OfflineSubcommand {
     /** One line for each thing that is told. */
     private final class PrintingListener implements KeyHistoryListener {
         @Override
-        public void begins(StateHeader state, boolean continues, boolean complete) {
+        public void onStart(StateHeader state, boolean continues, boolean complete) {
             printLine(
                     "HistoryStart",
                     HistoryPoint.of(state, continues, complete),
-                    new TextOutputBuilder().line("from " + HistoryPoint.words(state)));
+                    new TextOutputBuilder().line("from " + HistoryPoint.describe(state)));
         }
 
         @Override
-        public void changed(KeyChange change) {
+        public void onChange(KeyChange change) {
             show(PrintedChange.of(
                     change.position().index(),
                     change.stampMillis(),
@@ -148,7 +148,7 @@ final class HistoryCommand extends OfflineSubcommand {
         }
 
         @Override
-        public void differs(Bytes key, StoredValue before, StoredValue after) {
+        public void onDifference(Bytes key, StoredValue before, StoredValue after) {
             Long revision = after == null ? null : after.revision();
             show(PrintedChange.of(null, null, revision, key, before, after, null, valueBytes));
         }
@@ -158,11 +158,11 @@ final class HistoryCommand extends OfflineSubcommand {
         }
 
         @Override
-        public void ends(StateHeader state) {
+        public void onEnd(StateHeader state) {
             printLine(
                     "HistoryEnd",
                     HistoryPoint.of(state, null, null),
-                    new TextOutputBuilder().line("to " + HistoryPoint.words(state)));
+                    new TextOutputBuilder().line("to " + HistoryPoint.describe(state)));
         }
     }
 
@@ -186,7 +186,7 @@ final class HistoryCommand extends OfflineSubcommand {
                     complete);
         }
 
-        static String words(StateHeader state) {
+        static String describe(StateHeader state) {
             String time = state.stampMillis() == 0 ? "the beginning" : TextOutputBuilder.time(state.stampMillis());
             return time + ", index " + state.applied().index();
         }
@@ -230,21 +230,21 @@ final class HistoryCommand extends OfflineSubcommand {
                     PrintableBytes.of(key),
                     before != null,
                     after == null ? null : after.value().length(),
-                    after == null || valueBytes == 0 ? null : PrintableBytes.of(beginning(after.value(), valueBytes)),
+                    after == null || valueBytes == 0 ? null : PrintableBytes.of(truncate(after.value(), valueBytes)),
                     cause == null ? null : cause.name().toLowerCase(Locale.ROOT));
         }
 
         /** Never half a character, so that the beginning of a text is text. */
-        private static Bytes beginning(Bytes value, int most) {
-            if (value.length() <= most) {
+        private static Bytes truncate(Bytes value, int maxBytes) {
+            if (value.length() <= maxBytes) {
                 return value;
             }
             byte[] all = value.unsafeArray();
-            int end = most;
+            int end = maxBytes;
             while (end > 0 && (all[end] & 0xc0) == 0x80) {
                 end--;
             }
-            return Bytes.wrap(Arrays.copyOf(all, end == 0 ? most : end));
+            return Bytes.wrap(Arrays.copyOf(all, end == 0 ? maxBytes : end));
         }
 
         String text() {

@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
  * @param single those that were named one by one
  */
 record HistoryKeyFilter(SortedSet<Bytes> single, List<KeyRange> ranges) {
-    static HistoryKeyFilter of(List<Bytes> single, List<KeyRange> ranges) {
-        List<KeyRange> whole = ranges.stream()
+    static HistoryKeyFilter of(List<Bytes> singleKeys, List<KeyRange> ranges) {
+        List<KeyRange> outermost = ranges.stream()
                 .filter(range -> ranges.stream().noneMatch(other -> !other.equals(range) && covers(other, range)))
                 .distinct()
                 .sorted(Comparator.comparing(KeyRange::start))
                 .toList();
         return new HistoryKeyFilter(
-                single.stream()
-                        .filter(key -> whole.stream().noneMatch(range -> range.contains(key)))
+                singleKeys.stream()
+                        .filter(key -> outermost.stream().noneMatch(range -> range.contains(key)))
                         .collect(Collectors.toCollection(TreeSet::new)),
-                whole);
+                outermost);
     }
 
     /** Ranges of prefixes are never half in one another. */

@@ -21,8 +21,8 @@ final class InspectCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            OfflineNodeReport report = OfflineNodeReport.of(disk, stopped.reading(disk));
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            OfflineNodeReport report = OfflineNodeReport.of(disk, stopped.inspect(disk));
             print("NodeReport", report, report.lines());
             return AgentExitCode.OK;
         }

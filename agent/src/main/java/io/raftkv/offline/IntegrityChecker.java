@@ -37,37 +37,38 @@ final class IntegrityChecker {
     private static final String SNAPSHOT = "SNAPSHOT_DAMAGED";
 
     private final Disk disk;
-    private final DataDirectoryReport reading;
-    private final String restore;
+    private final DataDirectoryReport directoryReport;
+    private final String restoreRemedy;
     private final List<IntegrityFinding> findings = new ArrayList<>();
 
-    private IntegrityChecker(Disk disk, DataDirectoryReport reading) {
+    private IntegrityChecker(Disk disk, DataDirectoryReport directoryReport) {
         this.disk = disk;
-        this.reading = reading;
-        String nodeId = reading.identity().map(StoredIdentity::nodeId).orElse("NODE");
-        this.restore = "in a cluster, " + ReplaceRemedy.of(nodeId) + ". If the node runs standalone, restore a backup";
+        this.directoryReport = directoryReport;
+        String nodeId = directoryReport.identity().map(StoredIdentity::nodeId).orElse("NODE");
+        this.restoreRemedy =
+                "in a cluster, " + ReplaceRemedy.of(nodeId) + ". If the node runs standalone, restore a backup";
     }
 
     /** @throws IOException if a directory cannot be listed; a file that cannot be read is a finding */
-    static IntegrityReport of(Disk disk, DataDirectoryReport reading) throws IOException {
-        IntegrityChecker check = new IntegrityChecker(disk, reading);
+    static IntegrityReport of(Disk disk, DataDirectoryReport directoryReport) throws IOException {
+        IntegrityChecker check = new IntegrityChecker(disk, directoryReport);
         check.raft();
-        check.published();
-        check.log();
-        for (SnapshotCandidate snapshot : reading.snapshots()) {
+        check.checkPublishedMarker();
+        check.checkWal();
+        for (SnapshotCandidate snapshot : directoryReport.snapshots()) {
             check.snapshot(snapshot);
         }
-        check.together();
+        check.checkConsistency();
         return new IntegrityReport(
-                reading.path().toString(),
-                reading.snapshots().size(),
-                reading.log().map(report -> report.segments().size()).orElse(0),
+                directoryReport.path().toString(),
+                directoryReport.snapshots().size(),
+                directoryReport.log().map(report -> report.segments().size()).orElse(0),
                 List.copyOf(check.findings));
     }
 
     private void raft() throws IOException {
-        Path raft = reading.path().resolve("raft");
-        if (reading.identity().isPresent()) {
+        Path raft = directoryReport.path().resolve("raft");
+        if (directoryReport.identity().isPresent()) {
             return;
         }
         if (disk.exists(raft)) {
@@ -76,8 +77,8 @@ final class IntegrityChecker {
                     "VOTE_LOST",
                     raft,
                     null,
-                    reading.raftText(),
-                    "a node that has lost its vote must not vote again: " + restore);
+                    directoryReport.raftText(),
+                    "a node that has lost its vote must not vote again: " + restoreRemedy);
         } else {
             add(
                     IntegritySeverity.NOTE,
@@ -90,14 +91,15 @@ final class IntegrityChecker {
     }
 
     /** A member does not need this file. A founder needs it, to know which snapshot an operator restored. */
-    private void published() throws IOException {
-        SnapshotStore store = new SnapshotStore(disk, reading.path());
-        boolean needed = reading.identity().isEmpty() && reading.snapshots().size() > 1;
-        store.markDamage()
+    private void checkPublishedMarker() throws IOException {
+        SnapshotStore store = new SnapshotStore(disk, directoryReport.path());
+        boolean needed = directoryReport.identity().isEmpty()
+                && directoryReport.snapshots().size() > 1;
+        store.markerDamage()
                 .ifPresent(problem -> add(
                         needed ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING,
                         "MARK_DAMAGED",
-                        reading.path().resolve("published"),
+                        directoryReport.path().resolve("published"),
                         null,
                         problem,
                         needed
@@ -106,9 +108,9 @@ final class IntegrityChecker {
                                 : "nothing to do: the next start verifies all snapshots and writes this file again"));
     }
 
-    private void log() throws IOException {
-        Optional<UUID> expected = reading.identity().map(StoredIdentity::clusterId);
-        for (WalVerdict verdict : WalVerifier.of(disk, reading.path(), expected)) {
+    private void checkWal() throws IOException {
+        Optional<UUID> expected = directoryReport.identity().map(StoredIdentity::clusterId);
+        for (WalVerdict verdict : WalVerifier.verify(disk, directoryReport.path(), expected)) {
             if (verdict instanceof WalVerdict.Fault fault) {
                 add(
                         IntegritySeverity.DAMAGE,
@@ -116,7 +118,7 @@ final class IntegrityChecker {
                         fault.file(),
                         fault.offsetBytes(),
                         fault.reason(),
-                        restore);
+                        restoreRemedy);
             } else if (verdict instanceof WalVerdict.TornTail torn) {
                 add(
                         IntegritySeverity.NOTE,
@@ -127,12 +129,12 @@ final class IntegrityChecker {
                         "");
             }
         }
-        new WalScanner(disk, reading.path()).run(this::content);
-        reading.log().ifPresent(this::epochOfLog);
+        new WalScanner(disk, directoryReport.path()).run(this::checkContent);
+        directoryReport.log().ifPresent(this::checkWalEpoch);
     }
 
     /** The bytes may be exactly what was written, and this program may still not understand them. */
-    private void content(WalEntry entry, Path file, long offset, long length) {
+    private void checkContent(WalEntry entry, Path file, long offset, long length) {
         try {
             if (entry.type() == WalEntryType.DATA) {
                 CommandCodec.decode(entry.payload());
@@ -146,12 +148,13 @@ final class IntegrityChecker {
                     file,
                     offset,
                     "entry " + entry.index() + ": " + e.getMessage(),
-                    "if a newer version wrote it, run that version. Otherwise: " + restore);
+                    "if a newer version wrote it, run that version. Otherwise: " + restoreRemedy);
         }
     }
 
-    private void epochOfLog(WalReport report) {
-        reading.identity()
+    private void checkWalEpoch(WalReport report) {
+        directoryReport
+                .identity()
                 .ifPresent(identity -> report.segments().stream()
                         .filter(segment -> segment.epoch() > identity.epoch())
                         .forEach(segment -> add(
@@ -162,19 +165,20 @@ final class IntegrityChecker {
                                 "was written in epoch " + segment.epoch() + ", but raft/identity is from epoch "
                                         + identity.epoch(),
                                 "raft/ is older than the log. Put back the raft/ that belongs to this log. Otherwise: "
-                                        + restore)));
+                                        + restoreRemedy)));
     }
 
     private void snapshot(SnapshotCandidate found) {
-        boolean chosen = reading.isChosen(found);
+        boolean chosen = directoryReport.isChosen(found);
         IntegritySeverity severity = chosen ? IntegritySeverity.DAMAGE : IntegritySeverity.WARNING;
-        String remedy =
-                chosen ? restore : "the node starts without it; move it away when you are sure that you do not need it";
+        String remedy = chosen
+                ? restoreRemedy
+                : "the node starts without it; move it away when you are sure that you do not need it";
         try {
             List<String> problems = SnapshotVerification.FULL.problems(disk, found.directory());
             problems.forEach(problem -> add(severity, SNAPSHOT, found.directory(), null, problem, remedy));
             if (problems.isEmpty() && found.isUsable()) {
-                content(found.snapshot().get())
+                checkContent(found.snapshot().get())
                         .ifPresent(problem -> add(severity, SNAPSHOT, found.directory(), null, problem, remedy));
             } else if (problems.isEmpty()) {
                 add(severity, SNAPSHOT, found.directory(), null, found.problem(), remedy);
@@ -185,11 +189,11 @@ final class IntegrityChecker {
     }
 
     /** Whether the keys in a snapshot are what its manifest says. */
-    private static Optional<String> content(PublishedSnapshot snapshot) {
+    private static Optional<String> checkContent(PublishedSnapshot snapshot) {
         try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
-            Optional<String> contradiction = snapshot.manifest().contradiction(view.header());
-            if (contradiction.isPresent()) {
-                return contradiction;
+            Optional<String> mismatch = snapshot.manifest().findMismatch(view.header());
+            if (mismatch.isPresent()) {
+                return mismatch;
             }
             StateTotals totals = StateTotals.of(view);
             return totals.matches(view.header())
@@ -204,16 +208,16 @@ final class IntegrityChecker {
     }
 
     /** Problems between files that are each intact: a log that does not continue the snapshot, or a missing log. */
-    private void together() {
+    private void checkConsistency() {
         boolean explained = findings.stream().anyMatch(finding -> finding.severity() == IntegritySeverity.DAMAGE);
-        if (reading.refusal().isPresent() && !explained) {
+        if (directoryReport.refusal().isPresent() && !explained) {
             add(
                     IntegritySeverity.DAMAGE,
                     "START_REFUSED",
-                    reading.path(),
+                    directoryReport.path(),
                     null,
-                    reading.refusal().get().reason(),
-                    reading.refusal().get().remedy());
+                    directoryReport.refusal().get().reason(),
+                    directoryReport.refusal().get().remedy());
         }
     }
 

@@ -17,9 +17,9 @@ record IntegrityReport(String dataDir, int snapshots, int segments, List<Integri
     }
 
     TextOutputBuilder lines() {
-        TextOutputBuilder lines = new TextOutputBuilder();
-        findings.forEach(finding -> lines.line(finding.text()));
-        return lines.line(dataDir + " (segments: " + segments + ", snapshots: " + snapshots + "): "
+        TextOutputBuilder textOutputBuilder = new TextOutputBuilder();
+        findings.forEach(finding -> textOutputBuilder.line(finding.text()));
+        return textOutputBuilder.line(dataDir + " (segments: " + segments + ", snapshots: " + snapshots + "): "
                 + switch (exitCode()) {
                     case OK -> "everything is intact";
                     case DEGRADED -> "corrupt, but the node can start without the corrupt part";

@@ -13,17 +13,17 @@ interface KeyHistoryListener {
      * @param complete whether no change of these keys can be missing between the earlier state and this one. Without
      *     an earlier state: whether there was nothing before
      */
-    void begins(StateHeader state, boolean continues, boolean complete);
+    void onStart(StateHeader state, boolean continues, boolean complete);
 
     /**
-     * After {@link #begins}, and before the first change: what is known of the time before.
+     * After {@link #onStart}, and before the first change: what is known of the time before.
      *
      * @param before in the earlier state, {@code null} when absent there
      * @param after at the beginning of this log, {@code null} when absent there
      */
-    void differs(Bytes key, StoredValue before, StoredValue after);
+    void onDifference(Bytes key, StoredValue before, StoredValue after);
 
-    void changed(KeyChange change);
+    void onChange(KeyChange change);
 
-    void ends(StateHeader state);
+    void onEnd(StateHeader state);
 }

@@ -40,60 +40,63 @@ record KeyHistoryReplay(
 
     /**
      * @param earlierState kept by an earlier run
-     * @param keptState where the state at the end is to be kept
+     * @param savedState where the state at the end is to be kept
      * @throws OfflineException if no state can be rebuilt from this directory
      */
-    void tell(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> keptState) throws IOException {
-        RecoverableRange reach = RecoverableRange.of(reading);
-        Span span = span(reach, period);
+    void replay(ReplayPeriod period, Optional<Path> earlierState, Optional<Path> savedState) throws IOException {
+        RecoverableRange recoverable = RecoverableRange.of(reading);
+        Span span = span(recoverable, period);
         try {
             if (earlierState.isEmpty()) {
-                try (RebuiltState state = state(reach, span.from())) {
+                try (RebuiltState state = state(recoverable, span.from())) {
                     StateHeader begin = state.header();
-                    listener.begins(begin, false, begin.applied().index() == 0);
-                    single(state.reader());
-                    tell(state, span.to(), keptState);
+                    listener.onStart(begin, false, begin.applied().index() == 0);
+                    reportExistingKeys(state.reader());
+                    replay(state, span.to(), savedState);
                 }
                 return;
             }
             try (KeySpaceView earlier = RocksKeySpace.openReadOnly(earlierState.get())) {
-                goOn(reach, span, earlier, keptState);
+                continueFrom(recoverable, span, earlier, savedState);
             }
         } catch (KeySpaceException e) {
-            throw RebuiltState.damaged(reading, e.getMessage());
+            throw RebuiltState.corruptionError(reading, e.getMessage());
         }
     }
 
-    private void goOn(RecoverableRange reach, Span span, KeySpaceReader earlier, Optional<Path> keptState)
+    private void continueFrom(
+            RecoverableRange recoverable, Span span, KeySpaceReader earlier, Optional<Path> savedState)
             throws IOException {
-        StateHeader known = earlier.header();
-        long index = known.applied().index();
-        boolean mayContinue = reach.placeOf(index)
-                .filter(place -> place.term() == known.applied().term())
+        StateHeader earlierHeader = earlier.header();
+        long index = earlierHeader.applied().index();
+        boolean mayContinue = recoverable
+                .positionOf(index)
+                .filter(epochLogPosition ->
+                        epochLogPosition.term() == earlierHeader.applied().term())
                 .isPresent();
-        if (mayContinue && reach.baseOf(index).isPresent()) {
-            try (RebuiltState state = state(reach, index)) {
-                if (state.header().equals(known)) {
-                    listener.begins(known, true, true);
-                    tell(state, Math.max(span.to(), index), keptState);
+        if (mayContinue && recoverable.baseOf(index).isPresent()) {
+            try (RebuiltState state = state(recoverable, index)) {
+                if (state.header().equals(earlierHeader)) {
+                    listener.onStart(earlierHeader, true, true);
+                    replay(state, Math.max(span.to(), index), savedState);
                     return;
                 }
             }
         }
-        try (RebuiltState state = state(reach, span.from())) {
-            listener.begins(state.header(), false, isUnchanged(earlier, state.reader()));
+        try (RebuiltState state = state(recoverable, span.from())) {
+            listener.onStart(state.header(), false, isUnchanged(earlier, state.reader()));
             for (Bytes key : selection.single()) {
                 compare(earlier, state.reader(), KeyRange.only(key));
             }
             for (KeyRange range : selection.ranges()) {
                 compare(earlier, state.reader(), range);
             }
-            tell(state, span.to(), keptState);
+            replay(state, span.to(), savedState);
         }
     }
 
     private void compare(KeySpaceReader before, KeySpaceReader after, KeyRange range) {
-        StateDiff.walk(before, after, KeyNamespace.DATA, range, listener::differs);
+        StateDiff.walk(before, after, KeyNamespace.DATA, range, listener::onDifference);
     }
 
     /** A revision is given once within an epoch: who has the same one in both states was not written in between. */
@@ -111,34 +114,36 @@ record KeyHistoryReplay(
     }
 
     /** What was there before is told only of keys that were named: below a prefix there may be millions. */
-    private void single(KeySpaceReader state) {
+    private void reportExistingKeys(KeySpaceReader state) {
         for (Bytes key : selection.single()) {
             StoredValue present = state.get(KeyNamespace.DATA, key);
             if (present != null) {
-                listener.differs(key, null, present);
+                listener.onDifference(key, null, present);
             }
         }
     }
 
-    private void tell(RebuiltState state, long upTo, Optional<Path> keptState) throws IOException {
+    private void replay(RebuiltState state, long upTo, Optional<Path> savedState) throws IOException {
         state.replay(reading, upTo, change -> {
             if (change.space() == KeyNamespace.DATA && selection.contains(change.key())) {
-                listener.changed(change);
+                listener.onChange(change);
             }
         });
-        keptState.ifPresent(state::copyTo);
-        listener.ends(state.header());
+        savedState.ifPresent(state::copyTo);
+        listener.onEnd(state.header());
     }
 
-    private RebuiltState state(RecoverableRange reach, long index) throws IOException {
-        return RebuiltState.of(disk, reading, reach.baseOf(index).orElseThrow(), index, workDirectory);
+    private RebuiltState state(RecoverableRange recoverable, long index) throws IOException {
+        return RebuiltState.of(disk, reading, recoverable.baseOf(index).orElseThrow(), index, workDirectory);
     }
 
     /** From the first state that leads on to the end of the log, or from a later one if that is early enough. */
-    private Span span(RecoverableRange reach, ReplayPeriod period) throws IOException {
-        long end = reach.highest()
-                .orElseThrow(() -> RebuiltState.damaged(reading, "no state can be rebuilt from " + reading.path()));
-        ReplayBase first = reach.reachOfBases().entrySet().stream()
+    private Span span(RecoverableRange recoverable, ReplayPeriod period) throws IOException {
+        long end = recoverable
+                .highest()
+                .orElseThrow(
+                        () -> RebuiltState.corruptionError(reading, "no state can be rebuilt from " + reading.path()));
+        ReplayBase first = recoverable.lastIndexByBase().entrySet().stream()
                 .filter(base -> base.getValue() == end)
                 .map(Map.Entry::getKey)
                 .min(Comparator.comparingLong(ReplayBase::index))
@@ -146,7 +151,7 @@ record KeyHistoryReplay(
         if (period.since().isEmpty() && period.until().isEmpty()) {
             return new Span(first.index(), end);
         }
-        long[] found = {first.index(), first.index()};
+        long[] bounds = {first.index(), first.index()};
         long[] stamp = {
             first.snapshot()
                     .map(PublishedSnapshot::manifest)
@@ -159,12 +164,12 @@ record KeyHistoryReplay(
             }
             stamp[0] = Math.max(stamp[0], entry.stampMillis());
             if (period.isBefore(stamp[0])) {
-                found[0] = entry.index();
+                bounds[0] = entry.index();
             }
             if (!period.isOver(stamp[0])) {
-                found[1] = entry.index();
+                bounds[1] = entry.index();
             }
         });
-        return new Span(found[0], Math.max(found[0], found[1]));
+        return new Span(bounds[0], Math.max(bounds[0], bounds[1]));
     }
 }

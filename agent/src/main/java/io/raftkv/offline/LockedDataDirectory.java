@@ -16,7 +16,7 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
     private static final Path THIS_PROCESS = Path.of("/proc/self");
 
     /** For reading: changes nothing, and other readers may come in. */
-    static LockedDataDirectory toRead(Disk disk, Path directory) throws IOException {
+    static LockedDataDirectory openForReading(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
         try {
             return new LockedDataDirectory(path, DirectoryLock.share(path));
@@ -28,7 +28,7 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
     /**
      * For changes. Only the owner may do this: root would leave files behind that the agent's own user cannot replace.
      */
-    static LockedDataDirectory toChange(Disk disk, Path directory) throws IOException {
+    static LockedDataDirectory openForWriting(Disk disk, Path directory) throws IOException {
         Path path = requireDataDirectory(disk, directory);
         requireOwner(path);
         try {
@@ -40,12 +40,12 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
         }
     }
 
-    DataDirectoryReport reading(Disk disk) throws IOException {
+    DataDirectoryReport inspect(Disk disk) throws IOException {
         return DataDirectoryReport.of(disk, path);
     }
 
     /** For commands that read every key, which find damage in the tables of a snapshot themselves. */
-    DataDirectoryReport readingWithoutDigests(Disk disk) throws IOException {
+    DataDirectoryReport inspectWithoutDigests(Disk disk) throws IOException {
         return DataDirectoryReport.withoutDigests(disk, path);
     }
 
@@ -63,10 +63,10 @@ record LockedDataDirectory(Path path, DirectoryLock lock) implements AutoCloseab
                     path + " is not a directory",
                     "specify the data directory, not a file in it");
         }
-        boolean ours = disk.exists(path.resolve("raft"))
+        boolean isDataDirectory = disk.exists(path.resolve("raft"))
                 || disk.exists(path.resolve("snapshots"))
                 || disk.list(path).stream().anyMatch(file -> file.toString().endsWith(".wal"));
-        if (!ours) {
+        if (!isDataDirectory) {
             throw new OfflineException(
                     AgentExitCode.NOT_FOUND,
                     path + " is not the data directory of a node: it has neither raft/ nor snapshots/ nor *.wal",

@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
             "  raftkv-agent offline metrics --step hour --since 2026-01-09T00:00:00Z /var/lib/raftkv"
         })
 class OfflineMetricsCommand extends OfflineSubcommand {
-    private static final Duration UNASKED = Duration.ofHours(1);
-    private static final List<HistoryMetric> SHOWN = List.of(
+    private static final Duration DEFAULT_RANGE = Duration.ofHours(1);
+    private static final List<HistoryMetric> COLUMNS = List.of(
             HistoryMetric.GETS,
             HistoryMetric.PUTS,
             HistoryMetric.DELETES,
@@ -76,18 +76,19 @@ class OfflineMetricsCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        Path place = place();
-        Instant written = Files.getLastModifiedTime(file(place)).toInstant();
-        Instant from = time("--since", since, written.minus(UNASKED));
-        try (HistoryFile past = HistoryFile.toRead(place)) {
-            HistoryResponse history = past.tell(step, from, time("--until", until, Instant.MAX), Instant.now());
+        Path historyDirectory = historyDirectory();
+        Instant written = Files.getLastModifiedTime(file(historyDirectory)).toInstant();
+        Instant from = parseTime("--since", since, written.minus(DEFAULT_RANGE));
+        try (HistoryFile historyFile = HistoryFile.openForReading(historyDirectory)) {
+            HistoryResponse history =
+                    historyFile.query(step, from, parseTime("--until", until, Instant.MAX), Instant.now());
             print("NodeHistory", history, lines(history));
             return AgentExitCode.OK;
         }
     }
 
     /** Where the node has written last: it may have run both as a service and by hand. */
-    private Path place() throws IOException {
+    private Path historyDirectory() throws IOException {
         boolean inData = !Files.notExists(file(directory));
         if (!Files.notExists(file(cacheDirectory))
                 && (!inData
@@ -108,20 +109,23 @@ class OfflineMetricsCommand extends OfflineSubcommand {
 
     /** Whether the node is this machine's service, and not one beside it, such as one of a playground. */
     private boolean isService() throws IOException {
-        Path asked = directory.toAbsolutePath().normalize();
-        try (HistoryFile past = HistoryFile.toRead(cacheDirectory)) {
-            Path own = past.dataDirectory().orElse(asked);
-            return own.equals(asked) || (Files.exists(own) && Files.exists(asked) && Files.isSameFile(own, asked));
+        Path requested = directory.toAbsolutePath().normalize();
+        try (HistoryFile historyFile = HistoryFile.openForReading(cacheDirectory)) {
+            Path serviceDataDir = historyFile.dataDirectory().orElse(requested);
+            return serviceDataDir.equals(requested)
+                    || (Files.exists(serviceDataDir)
+                            && Files.exists(requested)
+                            && Files.isSameFile(serviceDataDir, requested));
         }
     }
 
-    private static Path file(Path place) {
-        return place.resolve(HistoryFile.FILE_NAME);
+    private static Path file(Path historyDirectory) {
+        return historyDirectory.resolve(HistoryFile.FILE_NAME);
     }
 
-    private static Instant time(String option, String text, Instant otherwise) throws OfflineException {
+    private static Instant parseTime(String option, String text, Instant defaultValue) throws OfflineException {
         try {
-            return text == null ? otherwise : Instant.parse(text.strip());
+            return text == null ? defaultValue : Instant.parse(text.strip());
         } catch (DateTimeParseException e) {
             throw new OfflineException(
                     AgentExitCode.USAGE, option + " is not a time: " + text, option + " 2026-01-02T03:04:05Z");
@@ -129,7 +133,8 @@ class OfflineMetricsCommand extends OfflineSubcommand {
     }
 
     private static TextOutputBuilder lines(HistoryResponse history) {
-        List<String> headings = Stream.concat(Stream.of("time"), SHOWN.stream().map(HistoryMetric::toString))
+        List<String> headings = Stream.concat(
+                        Stream.of("time"), COLUMNS.stream().map(HistoryMetric::toString))
                 .map(name -> name.toUpperCase(Locale.ROOT))
                 .toList();
         return new TextOutputBuilder()
@@ -148,7 +153,7 @@ class OfflineMetricsCommand extends OfflineSubcommand {
     }
 
     private static List<String> row(HistorySample sample) {
-        return Stream.concat(Stream.of(sample.time()), SHOWN.stream().map(sample::get))
+        return Stream.concat(Stream.of(sample.time()), COLUMNS.stream().map(sample::get))
                 .map(Object::toString)
                 .toList();
     }

@@ -128,12 +128,12 @@ record OfflineNodeReport(
     /** The members in force, named by the records. */
     static List<InspectedMember> members(DataDirectoryReport reading, ReplayedMemberRecords records) {
         List<InspectedMember> members = new ArrayList<>();
-        reading.members().ifPresent(inForce -> {
+        reading.members().ifPresent(configuration -> {
             String self = reading.identity().orElseThrow().address();
-            inForce.voters().forEach(peer -> members.add(member(peer, "Voter", self, records)));
-            inForce.nonvoters().forEach(peer -> members.add(member(peer, "Nonvoter", self, records)));
-            inForce.oldVoters().stream()
-                    .filter(peer -> !inForce.voters().contains(peer))
+            configuration.voters().forEach(peer -> members.add(member(peer, "Voter", self, records)));
+            configuration.nonvoters().forEach(peer -> members.add(member(peer, "Nonvoter", self, records)));
+            configuration.oldVoters().stream()
+                    .filter(peer -> !configuration.voters().contains(peer))
                     .forEach(peer -> members.add(member(peer, "leaving", self, records)));
         });
         return members;
@@ -146,13 +146,13 @@ record OfflineNodeReport(
     }
 
     private static String text(FenceRecord fence) {
-        String what = switch (fence.kind()) {
+        String reason = switch (fence.kind()) {
             case REMOVED -> "removed";
             case SUPERSEDED -> "superseded by epoch " + fence.epoch();
             case OLD_COPY -> "an old copy";
             case OTHER_INSTANCE -> "replaced by another data directory";
         };
-        return what + ", reported by " + fence.toldBy();
+        return reason + ", reported by " + fence.toldBy();
     }
 
     private static Log log(WalReport report) {
@@ -193,7 +193,7 @@ record OfflineNodeReport(
     }
 
     TextOutputBuilder lines() {
-        TextOutputBuilder lines = new TextOutputBuilder()
+        TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                 .field("node", nodeId == null ? "unknown: " + raft : nodeId + " at " + address)
                 .field("data dir", dataDir)
                 .field("cluster", clusterId)
@@ -204,24 +204,25 @@ record OfflineNodeReport(
                 .field("term", term == null ? null : term + ", vote " + (vote == null ? "none" : "for " + vote))
                 .field("log", wal == null ? "none" : logText());
         if (state != null) {
-            lines.field(
+            textOutputBuilder.field(
                     "state",
                     "index " + state.index() + ", " + state.keyCount() + " keys, revision " + state.revision());
         }
-        lines.field("records", recordsProblem.isEmpty() ? null : "cannot be read: " + recordsProblem)
+        textOutputBuilder
+                .field("records", recordsProblem.isEmpty() ? null : "cannot be read: " + recordsProblem)
                 .field("start", start.equals("ok") ? "an agent can start on this directory" : "REFUSED: " + start);
-        lines.table(
+        textOutputBuilder.table(
                 List.of("MEMBER", "ADDRESS", "SUFFRAGE", ""),
                 members.stream()
                         .map(member -> List.of(
                                 member.name(), member.address(), member.suffrage(), member.self() ? "this node" : ""))
                         .toList());
-        lines.table(
+        textOutputBuilder.table(
                 List.of("REMOVED", "ADDRESS", "WHEN"),
                 tombstones.stream()
                         .map(removed -> List.of(removed.name(), removed.address(), orDash(removed.removed())))
                         .toList());
-        return lines.table(
+        return textOutputBuilder.table(
                 List.of("SNAPSHOT", "TERM", "EPOCH", "KEYS", "BYTES", "STATE HASH", "CREATED", "STATUS"),
                 snapshots.stream().map(OfflineNodeReport::row).toList());
     }

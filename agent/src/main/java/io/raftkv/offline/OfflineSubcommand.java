@@ -46,14 +46,14 @@ abstract class OfflineSubcommand implements Callable<Integer> {
         try {
             return run().value();
         } catch (OfflineException e) {
-            return failed(e.exitCode(), e.getMessage(), e.remedy().orElse(null));
+            return reportFailure(e.exitCode(), e.getMessage(), e.remedy().orElse(null));
         } catch (AccessDeniedException e) {
-            return failed(
+            return reportFailure(
                     AgentExitCode.FAILURE,
                     "cannot read " + e.getFile() + ": permission denied",
                     "run it as the agent's user, for example sudo -u raftkv raftkv-agent offline …");
         } catch (IOException e) {
-            return failed(
+            return reportFailure(
                     AgentExitCode.FAILURE,
                     e.toString(),
                     "if the disk is failing, first copy everything that can still be read");
@@ -70,50 +70,50 @@ abstract class OfflineSubcommand implements Callable<Integer> {
     }
 
     /** The result, on standard output. */
-    void print(String kind, Object data, TextOutputBuilder lines) {
+    void print(String kind, Object data, TextOutputBuilder textOutputBuilder) {
         PrintWriter out = command.commandLine().getOut();
-        out.println(format == Format.json ? json(kind, data, true) : lines.toString());
+        out.println(format == Format.json ? json(kind, data, true) : textOutputBuilder.toString());
         out.flush();
     }
 
     /** One of many results: in JSON one object a line. Shown at the latest when the command ends. */
-    void printLine(String kind, Object data, TextOutputBuilder lines) {
+    void printLine(String kind, Object data, TextOutputBuilder textOutputBuilder) {
         // There may be millions: println would flush each.
         command.commandLine()
                 .getOut()
-                .print((format == Format.json ? json(kind, data, false) : lines) + System.lineSeparator());
+                .print((format == Format.json ? json(kind, data, false) : textOutputBuilder) + System.lineSeparator());
     }
 
     /** Warns if the state can only be rebuilt up to a fault in the log. */
-    void sayDamage(DataDirectoryReport reading) {
-        reading.log()
+    void warnIfCorrupt(DataDirectoryReport report) {
+        report.log()
                 .map(WalReport::verdict)
                 .filter(verdict -> !verdict.usable())
-                .ifPresent(verdict -> say("raftkv-agent: warning: the log is corrupt and is only used up to the"
+                .ifPresent(verdict -> printError("raftkv-agent: warning: the log is corrupt and is only used up to the"
                         + " corruption: "
                         + verdict.describe()));
     }
 
     /** Details about a refusal, for people. Programs get them from {@code --dry-run}. */
-    void explain(TextOutputBuilder lines) {
+    void explain(TextOutputBuilder textOutputBuilder) {
         if (format == Format.table) {
-            say(lines.toString());
+            printError(textOutputBuilder.toString());
         }
     }
 
     /** What is said beside the result, on standard error. */
-    void say(String text) {
+    void printError(String text) {
         command.commandLine().getErr().println(text);
     }
 
-    private int failed(AgentExitCode exitCode, String reason, String remedy) {
+    private int reportFailure(AgentExitCode exitCode, String reason, String remedy) {
         if (format == Format.json) {
             ObjectNode error = Json.mapper().createObjectNode();
             error.put("error", reason).put("exit_code", exitCode.value()).put("remedy", remedy);
-            say(json("Error", error, false));
+            printError(json("Error", error, false));
         } else {
-            say("raftkv-agent: " + reason);
-            say("  try: " + remedy);
+            printError("raftkv-agent: " + reason);
+            printError("  try: " + remedy);
         }
         return exitCode.value();
     }

@@ -20,8 +20,8 @@ record PrintableBytes(String data, String encoding) {
                 : new PrintableBytes(Base64.getEncoder().encodeToString(bytes.unsafeArray()), "base64");
     }
 
-    static String name(KeyNamespace space) {
-        return space == KeyNamespace.DATA ? "data" : "system";
+    static String spaceName(KeyNamespace keyNamespace) {
+        return keyNamespace == KeyNamespace.DATA ? "data" : "system";
     }
 
     /** On one line, and harmless to a terminal. */

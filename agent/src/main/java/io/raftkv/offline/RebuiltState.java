@@ -44,7 +44,7 @@ final class RebuiltState implements AutoCloseable {
      * @param workDirectory where to build it
      * @throws OfflineException if the snapshot is damaged, or there is no room for a copy
      */
-    static RebuiltState of(Disk disk, DataDirectoryReport reading, ReplayBase base, long index, Path workDirectory)
+    static RebuiltState of(Disk disk, DataDirectoryReport report, ReplayBase base, long index, Path workDirectory)
             throws IOException {
         if (!Files.isDirectory(workDirectory)) {
             throw new OfflineException(
@@ -53,15 +53,16 @@ final class RebuiltState implements AutoCloseable {
                     "--work-dir with a directory that exists");
         }
         if (base.snapshot().isPresent()) {
-            requireRoom(base.snapshot().get(), workDirectory);
+            requireDiskSpace(base.snapshot().get(), workDirectory);
         }
-        RebuiltState state = new RebuiltState(disk, TemporaryDirectory.in(workDirectory, disk, "raftkv-offline-"));
+        RebuiltState state =
+                new RebuiltState(disk, TemporaryDirectory.createIn(workDirectory, disk, "raftkv-offline-"));
         try {
-            state.build(reading, base, index);
+            state.build(report, base, index);
             return state;
         } catch (KeySpaceException e) {
             state.close();
-            throw damaged(reading, e.getMessage());
+            throw corruptionError(report, e.getMessage());
         } catch (IOException | RuntimeException e) {
             state.close();
             throw e;
@@ -82,8 +83,8 @@ final class RebuiltState implements AutoCloseable {
      * @param upTo last entry to apply
      * @param listener hears every change on the way
      */
-    void replay(DataDirectoryReport reading, long upTo, Consumer<KeyChange> listener) throws IOException {
-        WalReplayer.run(disk, reading.path(), upTo, new KvStateMachine(keySpace, listener));
+    void replay(DataDirectoryReport report, long upTo, Consumer<KeyChange> listener) throws IOException {
+        WalReplayer.run(disk, report.path(), upTo, new KvStateMachine(keySpace, listener));
     }
 
     /** @param copy a directory that does not exist; the copy stays when this is closed */
@@ -96,55 +97,55 @@ final class RebuiltState implements AutoCloseable {
      *
      * @throws OfflineException if the keys are not what the state says of itself
      */
-    StateTotals verifiedTotals(DataDirectoryReport reading) throws OfflineException {
-        return verifiedTotals(reading, keySpace);
+    StateTotals verifyTotals(DataDirectoryReport report) throws OfflineException {
+        return verifyTotals(report, keySpace);
     }
 
     /**
-     * @param through this state's {@link #reader}, or a wrapper around it that also observes; used by several threads
+     * @param scanReader this state's {@link #reader}, or a wrapper around it that also observes; used by several threads
      */
-    StateTotals verifiedTotals(DataDirectoryReport reading, KeySpaceReader through) throws OfflineException {
+    StateTotals verifyTotals(DataDirectoryReport report, KeySpaceReader scanReader) throws OfflineException {
         try {
-            StateTotals totals = StateTotals.of(through);
+            StateTotals totals = StateTotals.of(scanReader);
             if (totals.matches(header())) {
                 return totals;
             }
-            throw damaged(
-                    reading,
+            throw corruptionError(
+                    report,
                     "the state at index " + header().applied().index() + " should have " + header().keyCount()
                             + " keys with hash " + header().hash().toHex() + ", but has " + totals.keyCount()
                             + " with hash " + totals.hash().toHex());
         } catch (KeySpaceException e) {
-            throw damaged(reading, e.getMessage());
+            throw corruptionError(report, e.getMessage());
         }
     }
 
     /** With the way to all that is damaged there. */
-    static OfflineException damaged(DataDirectoryReport reading, String reason) {
+    static OfflineException corruptionError(DataDirectoryReport report, String reason) {
         return new OfflineException(
                 AgentExitCode.DAMAGED,
                 reason,
-                "raftkv-agent offline check " + reading.path() + " to list the corruption");
+                "raftkv-agent offline check " + report.path() + " to list the corruption");
     }
 
-    private void build(DataDirectoryReport reading, ReplayBase base, long index) throws IOException {
+    private void build(DataDirectoryReport report, ReplayBase base, long index) throws IOException {
         Optional<PublishedSnapshot> snapshot = base.snapshot();
         if (snapshot.isPresent()) {
             for (SnapshotFileEntry file : snapshot.get().manifest().files()) {
-                transfer(snapshot.get().directory(), file.name());
+                linkOrCopy(snapshot.get().directory(), file.name());
             }
         }
         keySpace = RocksKeySpace.open(directory.path(), OPTIONS);
         if (snapshot.isPresent()) {
-            Optional<String> contradiction = snapshot.get().manifest().contradiction(header());
-            if (contradiction.isPresent()) {
-                throw damaged(reading, snapshot.get().directory() + ": " + contradiction.get());
+            Optional<String> mismatch = snapshot.get().manifest().findMismatch(header());
+            if (mismatch.isPresent()) {
+                throw corruptionError(report, snapshot.get().directory() + ": " + mismatch.get());
             }
         }
-        WalReplayer.run(disk, reading.path(), index, new KvStateMachine(keySpace));
+        WalReplayer.run(disk, report.path(), index, new KvStateMachine(keySpace));
     }
 
-    private void transfer(Path from, String name) throws IOException {
+    private void linkOrCopy(Path from, String name) throws IOException {
         try {
             CheckpointFiles.transfer(disk, from, directory.path(), name);
         } catch (FileSystemException notLinkable) {
@@ -153,7 +154,7 @@ final class RebuiltState implements AutoCloseable {
         }
     }
 
-    private static void requireRoom(PublishedSnapshot snapshot, Path workDirectory) throws IOException {
+    private static void requireDiskSpace(PublishedSnapshot snapshot, Path workDirectory) throws IOException {
         boolean shared = Files.getFileStore(snapshot.directory()).equals(Files.getFileStore(workDirectory));
         long usable = Files.getFileStore(workDirectory).getUsableSpace();
         if (!shared && usable < snapshot.manifest().sizeBytes()) {

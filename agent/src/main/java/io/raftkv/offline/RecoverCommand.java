@@ -53,8 +53,9 @@ final class RecoverCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (LockedDataDirectory stopped =
-                dryRun ? LockedDataDirectory.toRead(disk, directory) : LockedDataDirectory.toChange(disk, directory)) {
+        try (LockedDataDirectory stopped = dryRun
+                ? LockedDataDirectory.openForReading(disk, directory)
+                : LockedDataDirectory.openForWriting(disk, directory)) {
             return takeBack
                     ? takeBack(RecoveryRollback.of(disk, stopped.path()))
                     : recover(ForcedRecovery.of(disk, stopped.path(), Instant.now()));
@@ -64,45 +65,45 @@ final class RecoverCommand extends OfflineSubcommand {
     }
 
     private AgentExitCode recover(ForcedRecovery recovery) throws IOException {
-        ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, recovery.reading());
+        ReplayedMemberRecords records = ReplayedMemberRecords.of(disk, recovery.report());
         RecoveryReport plan = RecoveryReport.of(recovery, records, null);
         if (dryRun || recovery.newEpoch().isEmpty()) {
             print("Recovery", plan, plan.lines());
             return AgentExitCode.OK;
         }
-        requireAcceptance(plan);
-        RecoveryReport done = RecoveryReport.of(recovery, records, recovery.carryOut());
+        requireConfirmation(plan);
+        RecoveryReport done = RecoveryReport.of(recovery, records, recovery.execute());
         print("Recovery", done, done.lines());
-        say("Done. Start the agent on this directory. The other members are fenced: set their data"
+        printError("Done. Start the agent on this directory. The other members are fenced: set their data"
                 + " directories aside (rename them) before you start them again, and they join as new members.");
         return AgentExitCode.OK;
     }
 
-    private AgentExitCode takeBack(RecoveryRollback reversal) throws IOException {
-        RollbackReport report = RollbackReport.of(reversal, dryRun);
-        if (!dryRun && !reversal.isDone()) {
-            reversal.carryOut();
+    private AgentExitCode takeBack(RecoveryRollback rollback) throws IOException {
+        RollbackReport report = RollbackReport.of(rollback, dryRun);
+        if (!dryRun && !rollback.isDone()) {
+            rollback.execute();
         }
         print("Reversal", report, report.lines());
         return AgentExitCode.OK;
     }
 
-    private void requireAcceptance(RecoveryReport plan) throws OfflineException {
+    private void requireConfirmation(RecoveryReport plan) throws OfflineException {
         if (plan.clusterId().equals(accepted)) {
             return;
         }
-        String right = "--accept-data-loss=" + plan.clusterId();
+        String expectedOption = "--accept-data-loss=" + plan.clusterId();
         explain(plan.lines());
         if (accepted == null) {
             throw new OfflineException(
                     AgentExitCode.CONFIRMATION_NEEDED,
                     "nothing was changed: recovery discards the data that only other members have",
-                    right);
+                    expectedOption);
         }
         throw new OfflineException(
                 AgentExitCode.REFUSED,
                 "nothing was changed: this is cluster " + plan.clusterId() + ", not " + accepted,
-                right);
+                expectedOption);
     }
 
     /**
@@ -129,10 +130,10 @@ final class RecoverCommand extends OfflineSubcommand {
             String kept) {
         /** @param kept where the files of before are; {@code null} until it was carried out */
         static RecoveryReport of(ForcedRecovery recovery, ReplayedMemberRecords records, Path kept) {
-            DataDirectoryReport reading = recovery.reading();
+            DataDirectoryReport reading = recovery.report();
             StoredIdentity identity = reading.identity().orElseThrow();
             long committed = RecoverableRange.of(reading).knownCommitted();
-            long last = recovery.last().index();
+            long last = recovery.lastPosition().index();
             return new RecoveryReport(
                     recovery.newEpoch().isEmpty() ? "nothing to do" : kept == null ? "planned" : "done",
                     reading.path().toString(),
@@ -141,7 +142,7 @@ final class RecoverCommand extends OfflineSubcommand {
                     identity.epoch(),
                     recovery.newEpoch().orElse(null),
                     last,
-                    recovery.last().term(),
+                    recovery.lastPosition().term(),
                     reading.log()
                             .map(log -> TextOutputBuilder.time(log.lastStampMillis()))
                             .orElse(null),
@@ -160,7 +161,7 @@ final class RecoverCommand extends OfflineSubcommand {
                         .line(nodeId + " is already the only voter of cluster " + clusterId + " epoch " + epoch
                                 + ": nothing to do, start the agent");
             }
-            TextOutputBuilder lines = new TextOutputBuilder()
+            TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                     .field("recover", nodeId + " of cluster " + clusterId)
                     .field("data dir", dataDir)
                     .field(
@@ -181,7 +182,7 @@ final class RecoverCommand extends OfflineSubcommand {
                             abandoned.stream()
                                     .map(member -> List.of(member.name(), member.address(), member.suffrage()))
                                     .toList());
-            return lines;
+            return textOutputBuilder;
         }
     }
 
@@ -192,9 +193,9 @@ final class RecoverCommand extends OfflineSubcommand {
      * @param epoch that the member belongs to afterwards
      */
     record RollbackReport(String action, String nodeId, String clusterId, long epoch) {
-        static RollbackReport of(RecoveryRollback reversal, boolean dryRun) {
-            StoredIdentity before = reversal.before();
-            String action = reversal.isDone() ? "nothing to do" : dryRun ? "planned" : "done";
+        static RollbackReport of(RecoveryRollback rollback, boolean dryRun) {
+            StoredIdentity before = rollback.previousIdentity();
+            String action = rollback.isDone() ? "nothing to do" : dryRun ? "planned" : "done";
             return new RollbackReport(
                     action, before.nodeId(), before.clusterId().toString(), before.epoch());
         }

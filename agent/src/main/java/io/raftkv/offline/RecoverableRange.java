@@ -15,31 +15,32 @@ import java.util.Optional;
  * of its log.
  */
 final class RecoverableRange {
-    private final DataDirectoryReport reading;
+    private final DataDirectoryReport directoryReport;
     private final List<ReplayBase> bases;
 
-    private RecoverableRange(DataDirectoryReport reading, List<ReplayBase> bases) {
-        this.reading = reading;
+    private RecoverableRange(DataDirectoryReport directoryReport, List<ReplayBase> bases) {
+        this.directoryReport = directoryReport;
         this.bases = bases;
     }
 
-    static RecoverableRange of(DataDirectoryReport reading) {
+    static RecoverableRange of(DataDirectoryReport directoryReport) {
         List<ReplayBase> bases = new ArrayList<>();
-        for (PublishedSnapshot snapshot : reading.usable()) {
+        for (PublishedSnapshot snapshot : directoryReport.usable()) {
             bases.add(new ReplayBase(snapshot.manifest().index(), Optional.of(snapshot)));
         }
-        boolean fromTheBeginning = reading.log()
+        boolean fromTheBeginning = directoryReport
+                .log()
                 .filter(log -> !log.segments().isEmpty() && log.firstIndex() == 1)
                 .isPresent();
         if (fromTheBeginning) {
             bases.add(new ReplayBase(0, Optional.empty()));
         }
-        return new RecoverableRange(reading, bases);
+        return new RecoverableRange(directoryReport, bases);
     }
 
     /** The highest index at which the state can be rebuilt; empty if it cannot be rebuilt at all. */
     Optional<Long> highest() {
-        return bases.stream().map(this::reachedFrom).max(Long::compare);
+        return bases.stream().map(this::lastIndexFrom).max(Long::compare);
     }
 
     Optional<Long> lowest() {
@@ -49,29 +50,29 @@ final class RecoverableRange {
     /** The nearest base from which the state at {@code index} can be rebuilt. */
     Optional<ReplayBase> baseOf(long index) {
         return bases.stream()
-                .filter(base -> base.index() <= index && index <= reachedFrom(base))
+                .filter(base -> base.index() <= index && index <= lastIndexFrom(base))
                 .max((a, b) -> Long.compare(a.index(), b.index()));
     }
 
     /** Each state to begin with, and how far the log leads from there. */
-    Map<ReplayBase, Long> reachOfBases() {
+    Map<ReplayBase, Long> lastIndexByBase() {
         Map<ReplayBase, Long> reached = new LinkedHashMap<>();
-        bases.forEach(base -> reached.put(base, reachedFrom(base)));
+        bases.forEach(base -> reached.put(base, lastIndexFrom(base)));
         return reached;
     }
 
     /** Up to this index, everything is certainly committed. Beyond it, the disk of one member cannot tell. */
     long knownCommitted() {
         long ofSnapshots = bases.stream().mapToLong(ReplayBase::index).max().orElse(0);
-        return reading.isLoneVoter() ? highest().orElse(0L) : ofSnapshots;
+        return directoryReport.isLoneVoter() ? highest().orElse(0L) : ofSnapshots;
     }
 
     /** The entry at {@code index}; empty where neither log nor snapshot says what it was. */
-    Optional<EpochLogPosition> placeOf(long index) {
+    Optional<EpochLogPosition> positionOf(long index) {
         if (index == 0) {
             return Optional.of(new EpochLogPosition(0, 0, 0));
         }
-        return placeInLog(index)
+        return positionInLog(index)
                 .or(() -> bases.stream()
                         .filter(base -> base.index() == index)
                         .flatMap(base -> base.snapshot().stream())
@@ -80,25 +81,26 @@ final class RecoverableRange {
                         .findFirst());
     }
 
-    private Optional<EpochLogPosition> placeInLog(long index) {
-        return reading.log()
+    private Optional<EpochLogPosition> positionInLog(long index) {
+        return directoryReport
+                .log()
                 .filter(log -> log.firstIndex() <= index && index <= log.lastIndex())
                 .flatMap(log -> log.segments().stream()
                         .filter(segment -> segment.firstIndex() <= index && index <= segment.lastIndex())
                         .map(SegmentInfo::epoch)
                         .findFirst())
                 .map(epoch -> new EpochLogPosition(
-                        epoch, reading.termFrom().floorEntry(index).getValue(), index));
+                        epoch, directoryReport.termFrom().floorEntry(index).getValue(), index));
     }
 
     /** Ranges for people: {@code 100, 200 to 257}. */
-    String text() {
+    String describe() {
         List<String> ranges = new ArrayList<>();
         long covered = -1;
         for (ReplayBase base : bases.stream()
                 .sorted((a, b) -> Long.compare(a.index(), b.index()))
                 .toList()) {
-            long end = reachedFrom(base);
+            long end = lastIndexFrom(base);
             if (end > covered) {
                 ranges.add(end == base.index() ? "" + end : base.index() + " to " + end);
                 covered = end;
@@ -107,8 +109,8 @@ final class RecoverableRange {
         return ranges.isEmpty() ? "none" : String.join(", ", ranges);
     }
 
-    private long reachedFrom(ReplayBase base) {
-        Optional<WalReport> log = reading.log().filter(report -> report.firstIndex() <= base.index() + 1);
+    private long lastIndexFrom(ReplayBase base) {
+        Optional<WalReport> log = directoryReport.log().filter(report -> report.firstIndex() <= base.index() + 1);
         return Math.max(base.index(), log.map(WalReport::lastIndex).orElse(0L));
     }
 }

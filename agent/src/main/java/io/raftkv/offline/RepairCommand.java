@@ -61,29 +61,29 @@ final class RepairCommand extends OfflineSubcommand {
 
     @Override
     AgentExitCode run() throws IOException {
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
-            return repair(stopped.reading(disk));
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
+            return repair(stopped.inspect(disk));
         }
     }
 
-    private AgentExitCode repair(DataDirectoryReport reading) throws IOException {
-        SalvagePlan salvage = SalvagePlan.of(disk, reading);
-        List<IntegrityFinding> notSaved = IntegrityChecker.of(disk, reading).findings().stream()
+    private AgentExitCode repair(DataDirectoryReport report) throws IOException {
+        SalvagePlan salvage = SalvagePlan.of(disk, report);
+        List<IntegrityFinding> notSaved = IntegrityChecker.of(disk, report).findings().stream()
                 .filter(finding -> finding.severity() != IntegritySeverity.NOTE)
                 .toList();
-        SalvageWriter copy = new SalvageWriter(disk, target, sizeBytes(disk, reading.path(), salvage));
+        SalvageWriter copy = new SalvageWriter(disk, target, sizeBytes(disk, report.path(), salvage));
         if (dryRun) {
-            RepairReport plan = RepairReport.of(reading.path(), salvage, notSaved, null, null);
+            RepairReport plan = RepairReport.of(report.path(), salvage, notSaved, null, null);
             print("Repair", plan, plan.lines());
             return AgentExitCode.OK;
         }
         copy.write(salvage);
         // The proof: the copy can be rebuilt into a state, counted key by key.
-        StateHashReport figures =
+        StateHashReport hashReport =
                 StateHashReport.at(disk, DataDirectoryReport.of(disk, target), null, workDirectory.path(), 0, 0);
-        RepairReport done = RepairReport.of(reading.path(), salvage, notSaved, target.toString(), figures);
+        RepairReport done = RepairReport.of(report.path(), salvage, notSaved, target.toString(), hashReport);
         print("Repair", done, done.lines());
-        say("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
+        printError("To restore the cluster from it: tar czf repaired.tar.gz -C " + target
                 + " . and then raftkvctl restore run repaired.tar.gz. Or start one agent on it with raft.bootstrap: true."
                 + (notSaved.isEmpty() ? "" : " A newer backup or another member may have more data."));
         return AgentExitCode.OK;
@@ -128,13 +128,13 @@ final class RepairCommand extends OfflineSubcommand {
             notSaved = List.copyOf(notSaved);
         }
 
-        /** @param figures of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
+        /** @param hashReport of the state in the copy; {@code null}, like {@code copy}, as long as there is none */
         static RepairReport of(
                 Path dataDir,
                 SalvagePlan salvage,
                 List<IntegrityFinding> notSaved,
                 String copy,
-                StateHashReport figures) {
+                StateHashReport hashReport) {
             return new RepairReport(
                     dataDir.toString(),
                     copy,
@@ -142,14 +142,14 @@ final class RepairCommand extends OfflineSubcommand {
                     salvage.afterIndex(),
                     salvage.log().lastIndex(),
                     salvage.log().lastTerm(),
-                    Math.max(salvage.log().lastStampMillis(), figures == null ? 0 : figures.stampMillis()),
-                    figures == null ? null : figures.keyCount(),
-                    figures == null ? null : figures.stateHash(),
+                    Math.max(salvage.log().lastStampMillis(), hashReport == null ? 0 : hashReport.stampMillis()),
+                    hashReport == null ? null : hashReport.keyCount(),
+                    hashReport == null ? null : hashReport.stateHash(),
                     notSaved);
         }
 
         TextOutputBuilder lines() {
-            TextOutputBuilder lines = new TextOutputBuilder()
+            TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                     .field(copy == null ? "would copy" : "copied", dataDir)
                     .field("to", copy)
                     .field("cluster", clusterId)
@@ -164,11 +164,11 @@ final class RepairCommand extends OfflineSubcommand {
                     .field("keys", keyCount)
                     .field("state hash", stateHash);
             if (!notSaved.isEmpty()) {
-                lines.line("").line("Not salvaged, starting at these locations:");
-                notSaved.forEach(finding -> lines.line("  " + finding.file()
+                textOutputBuilder.line("").line("Not salvaged, starting at these locations:");
+                notSaved.forEach(finding -> textOutputBuilder.line("  " + finding.file()
                         + (finding.offset() == null ? "" : " at byte " + finding.offset()) + ": " + finding.problem()));
             }
-            return lines;
+            return textOutputBuilder;
         }
     }
 
@@ -186,21 +186,21 @@ final class RepairCommand extends OfflineSubcommand {
                 .thenComparing(SalvagePlan::afterIndex);
 
         /** @throws OfflineException if nothing can be saved here */
-        static SalvagePlan of(Disk disk, DataDirectoryReport reading) throws IOException {
+        static SalvagePlan of(Disk disk, DataDirectoryReport report) throws IOException {
             List<SalvagePlan> candidates = new ArrayList<>();
-            for (SnapshotCandidate found : reading.snapshots()) {
-                if (found.isUsable() && SnapshotVerification.FULL.isPassedBy(disk, found.directory())) {
+            for (SnapshotCandidate found : report.snapshots()) {
+                if (found.isUsable() && SnapshotVerification.FULL.isValid(disk, found.directory())) {
                     SnapshotManifest manifest = found.snapshot().get().manifest();
                     candidates.add(new SalvagePlan(
                             manifest.clusterId(),
                             found.snapshot(),
                             WalSalvage.after(
-                                    disk, reading.path(), manifest.clusterId(), manifest.index(), manifest.term())));
+                                    disk, report.path(), manifest.clusterId(), manifest.index(), manifest.term())));
                 }
             }
-            if (reading.clusterId().isPresent()) {
-                UUID clusterId = reading.clusterId().get();
-                WalSalvage fromTheBeginning = WalSalvage.after(disk, reading.path(), clusterId, 0, 0);
+            if (report.clusterId().isPresent()) {
+                UUID clusterId = report.clusterId().get();
+                WalSalvage fromTheBeginning = WalSalvage.after(disk, report.path(), clusterId, 0, 0);
                 if (fromTheBeginning.lastIndex() > 0) {
                     candidates.add(new SalvagePlan(clusterId, Optional.empty(), fromTheBeginning));
                 }
@@ -209,7 +209,7 @@ final class RepairCommand extends OfflineSubcommand {
                     .max(FURTHEST)
                     .orElseThrow(() -> new OfflineException(
                             AgentExitCode.DAMAGED,
-                            "nothing can be salvaged from " + reading.path()
+                            "nothing can be salvaged from " + report.path()
                                     + ": no snapshot is intact, and the log cannot be read from entry 1 on",
                             "restore a backup, or use the data directory of another member"));
         }
@@ -235,9 +235,9 @@ final class RepairCommand extends OfflineSubcommand {
         private final StagedDirectory target;
 
         /** @throws OfflineException if there is something under that name, or too little space for it */
-        SalvageWriter(Disk disk, Path given, long neededBytes) throws IOException {
+        SalvageWriter(Disk disk, Path requested, long neededBytes) throws IOException {
             this.disk = disk;
-            Path path = given.toAbsolutePath().normalize();
+            Path path = requested.toAbsolutePath().normalize();
             if (disk.exists(path)) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED, path + " already exists", "choose a directory that does not exist yet");
@@ -255,7 +255,7 @@ final class RepairCommand extends OfflineSubcommand {
 
         /** Durable under its name when this returns. */
         void write(SalvagePlan salvage) throws IOException {
-            target.fill(part -> write(salvage, part));
+            target.create(part -> write(salvage, part));
         }
 
         private void write(SalvagePlan salvage, Path part) throws IOException {
@@ -294,7 +294,7 @@ final class RepairCommand extends OfflineSubcommand {
                         throw new IOException(from.resolve(name) + " became shorter while it was being read");
                     }
                 }
-                copied.force();
+                copied.sync();
             }
         }
     }

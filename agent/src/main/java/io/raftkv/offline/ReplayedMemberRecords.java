@@ -35,27 +35,28 @@ import java.util.TreeMap;
  */
 record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state, String problem) {
     /** @throws IOException if a file cannot be read; what is damaged is a problem */
-    static ReplayedMemberRecords of(Disk disk, DataDirectoryReport reading) throws IOException {
-        RecoverableRange reach = RecoverableRange.of(reading);
-        Optional<Long> end = reach.highest();
+    static ReplayedMemberRecords of(Disk disk, DataDirectoryReport report) throws IOException {
+        RecoverableRange recoverableRange = RecoverableRange.of(report);
+        Optional<Long> end = recoverableRange.highest();
         if (end.isEmpty()) {
-            return none("the state cannot be rebuilt from this directory");
+            return unavailable("the state cannot be rebuilt from this directory");
         }
-        Optional<PublishedSnapshot> snapshot = reach.baseOf(end.get()).flatMap(ReplayBase::snapshot);
+        Optional<PublishedSnapshot> snapshot =
+                recoverableRange.baseOf(end.get()).flatMap(ReplayBase::snapshot);
         try (KeySpaceView view = snapshot.map(PublishedSnapshot::directory)
                         .map(RocksKeySpace::openReadOnly)
                         .orElse(null);
                 MetadataKeySpace records = new MetadataKeySpace(Optional.ofNullable(view))) {
-            StateHeader header = WalReplayer.run(disk, reading.path(), end.get(), new KvStateMachine(records));
+            StateHeader header = WalReplayer.run(disk, report.path(), end.get(), new KvStateMachine(records));
             MemberDirectory directory = new MemberDirectory();
             directory.load(records);
             return new ReplayedMemberRecords(directory.contents(), Optional.of(header), "");
         } catch (KeySpaceException | WalCorruptException e) {
-            return none(e.getMessage());
+            return unavailable(e.getMessage());
         }
     }
 
-    private static ReplayedMemberRecords none(String problem) {
+    private static ReplayedMemberRecords unavailable(String problem) {
         return new ReplayedMemberRecords(new MemberRecords(Map.of(), Map.of()), Optional.empty(), problem);
     }
 
@@ -79,7 +80,7 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
     static final class MetadataKeySpace implements KeySpace {
         private final Optional<KeySpaceView> snapshot;
         /** A removed key has an empty value here. */
-        private final NavigableMap<SpaceKey, Optional<StoredValue>> changed = new TreeMap<>();
+        private final NavigableMap<SpaceKey, Optional<StoredValue>> overlay = new TreeMap<>();
 
         private StateHeader header;
 
@@ -92,12 +93,12 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
         }
 
         @Override
-        public StoredValue get(KeyNamespace space, Bytes key) {
-            Optional<StoredValue> later = changed.get(new SpaceKey(space, key));
+        public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+            Optional<StoredValue> later = overlay.get(new SpaceKey(keyNamespace, key));
             if (later != null) {
                 return later.orElse(null);
             }
-            return snapshot.map(view -> view.get(space, key)).orElse(null);
+            return snapshot.map(view -> view.get(keyNamespace, key)).orElse(null);
         }
 
         @Override
@@ -111,14 +112,16 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
         }
 
         @Override
-        public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-            Check.argument(space == KeyNamespace.SYSTEM && !reverse, "only system records can be stored, in order");
+        public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+            Check.argument(
+                    keyNamespace == KeyNamespace.SYSTEM && !reverse, "only system records can be stored, in order");
             NavigableMap<Bytes, StoredValue> records = new TreeMap<>();
-            snapshot.ifPresent(view -> view.scan(space, range, false, (key, value) -> {
+            snapshot.ifPresent(view -> view.scan(keyNamespace, range, false, (key, value) -> {
                 records.put(key, value);
                 return true;
             }));
-            for (var later : changed.tailMap(new SpaceKey(space, range.start())).entrySet()) {
+            for (var later :
+                    overlay.tailMap(new SpaceKey(keyNamespace, range.start())).entrySet()) {
                 Bytes key = later.getKey().key();
                 if (!range.contains(key)) {
                     break;
@@ -133,13 +136,13 @@ record ReplayedMemberRecords(MemberRecords contents, Optional<StateHeader> state
         }
 
         @Override
-        public void commit(ChangeSet changes, StateHeader next) {
-            changes.forEach((key, value) ->
-                    changed.put(key, Optional.ofNullable(value).map(kept -> kept(key, kept))));
+        public void commit(ChangeSet changeSet, StateHeader next) {
+            changeSet.forEach((key, value) ->
+                    overlay.put(key, Optional.ofNullable(value).map(retained -> retained(key, retained))));
             header = next;
         }
 
-        private static StoredValue kept(SpaceKey key, StoredValue value) {
+        private static StoredValue retained(SpaceKey key, StoredValue value) {
             return key.space() == KeyNamespace.SYSTEM
                     ? value
                     : new StoredValue(value.revision(), Bytes.EMPTY, value.end());

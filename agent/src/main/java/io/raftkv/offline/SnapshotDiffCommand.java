@@ -44,8 +44,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
     @Override
     AgentExitCode run() throws IOException {
         requireNotNegative("--keys", keys, 20);
-        LocatedSnapshot before = found(disk, a);
-        LocatedSnapshot after = found(disk, b);
+        LocatedSnapshot before = locate(disk, a);
+        LocatedSnapshot after = locate(disk, b);
         try {
             SnapshotComparison comparison = SnapshotComparison.of(
                     before.directory(), before.manifest(), after.directory(), after.manifest(), keys);
@@ -59,8 +59,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
 
     private record LocatedSnapshot(Path directory, SnapshotManifest manifest) {}
 
-    private static LocatedSnapshot found(Disk disk, Path given) throws IOException {
-        Path path = given.toAbsolutePath().normalize();
+    private static LocatedSnapshot locate(Disk disk, Path argument) throws IOException {
+        Path path = argument.toAbsolutePath().normalize();
         if (disk.exists(path.resolve("snapshots"))) {
             PublishedSnapshot newest = new SnapshotStore(disk, path)
                     .newest()
@@ -135,13 +135,13 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                 return new SnapshotComparison(
                         Side.of(directoryA, manifestA),
                         Side.of(directoryB, manifestB),
-                        diff.tally("only_b"),
-                        diff.tally("only_a"),
-                        diff.tally("value"),
-                        diff.tally("revision"),
+                        diff.totals("only_b"),
+                        diff.totals("only_a"),
+                        diff.totals("value"),
+                        diff.totals("revision"),
                         without(membersB, membersA),
                         without(membersA, membersB),
-                        diff.first());
+                        diff.firstDifferences());
             }
         }
 
@@ -151,12 +151,12 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                     .toList();
         }
 
-        private static List<String> without(List<String> all, List<String> those) {
-            return all.stream().filter(each -> !those.contains(each)).toList();
+        private static List<String> without(List<String> all, List<String> excluded) {
+            return all.stream().filter(each -> !excluded.contains(each)).toList();
         }
 
         TextOutputBuilder lines() {
-            TextOutputBuilder lines = new TextOutputBuilder()
+            TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                     .field("added", text(added))
                     .field("removed", text(removed))
                     .field("changed", text(changed))
@@ -170,10 +170,10 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                             a.clusterId().equals(b.clusterId())
                                     ? null
                                     : "DIFFERENT: " + a.clusterId() + " and " + b.clusterId());
-            lines.table(
+            textOutputBuilder.table(
                     List.of("", "INDEX", "TERM", "EPOCH", "TIME", "KEYS", "BYTES", "SNAPSHOT"),
                     List.of(row("A", a), row("B", b)));
-            return lines.table(
+            return textOutputBuilder.table(
                     List.of("KEY", "A", "B", "CHANGE"),
                     keys.stream()
                             .map(key -> List.of(
@@ -184,8 +184,8 @@ final class SnapshotDiffCommand extends OfflineSubcommand {
                             .toList());
         }
 
-        private static String text(DiffTotals tally) {
-            return tally.keys() + " keys, " + tally.bytes() + " bytes";
+        private static String text(DiffTotals diffTotals) {
+            return diffTotals.keys() + " keys, " + diffTotals.bytes() + " bytes";
         }
 
         private static List<String> row(String name, Side side) {

@@ -68,18 +68,18 @@ final class StagedDirectory {
      *
      * @throws OfflineException if another process is already creating it
      */
-    void fill(ContentWriter content) throws IOException {
+    void create(ContentWriter content) throws IOException {
         Path part = path.resolveSibling(path.getFileName() + PART_SUFFIX);
         // Next to the lock, not around it, because the lock file does not belong to the new directory.
-        Path made = part.resolve(path.getFileName());
+        Path staged = part.resolve(path.getFileName());
         try (DirectoryLock ignored = lock(part)) {
-            requireOwn(part, made);
+            requireOnlyLeftovers(part, staged);
             try {
-                disk.deleteTree(made);
-                disk.createDirectories(made);
-                Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwx------"));
-                content.writeTo(made);
-                disk.rename(made, path);
+                disk.deleteTree(staged);
+                disk.createDirectories(staged);
+                Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rwx------"));
+                content.writeTo(staged);
+                disk.rename(staged, path);
                 disk.syncDirectory(path.getParent());
             } finally {
                 disk.deleteTree(part);
@@ -91,13 +91,13 @@ final class StagedDirectory {
      * Only files that an earlier run left there may be deleted, and not, for example, the archive that is being
      * unpacked.
      */
-    private void requireOwn(Path part, Path made) throws IOException {
-        for (Path found : disk.list(part)) {
-            if (!found.equals(made) && !found.getFileName().toString().equals(DirectoryLock.FILE_NAME)) {
+    private void requireOnlyLeftovers(Path part, Path staged) throws IOException {
+        for (Path entry : disk.list(part)) {
+            if (!entry.equals(staged) && !entry.getFileName().toString().equals(DirectoryLock.FILE_NAME)) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
                         part + " is needed as a temporary directory for " + path + ", but it contains "
-                                + found.getFileName(),
+                                + entry.getFileName(),
                         "choose another directory, or move " + part + " away");
             }
         }

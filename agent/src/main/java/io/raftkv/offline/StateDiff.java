@@ -18,8 +18,8 @@ final class StateDiff {
     private static final long PAGE_BYTES = 4L << 20;
 
     private final int limit;
-    private final List<KeyDifference> first = new ArrayList<>();
-    private final Map<String, DiffTotals> tallies = new HashMap<>();
+    private final List<KeyDifference> firstDifferences = new ArrayList<>();
+    private final Map<String, DiffTotals> totalsByKind = new HashMap<>();
     private long count;
 
     private StateDiff(int limit) {
@@ -28,8 +28,8 @@ final class StateDiff {
 
     static StateDiff of(KeySpaceReader a, KeySpaceReader b, int limit, KeyNamespace... spaces) {
         StateDiff diff = new StateDiff(limit);
-        for (KeyNamespace space : spaces) {
-            walk(a, b, space, KeyRange.ALL, (key, inA, inB) -> diff.note(space, key, inA, inB));
+        for (KeyNamespace keyNamespace : spaces) {
+            walk(a, b, keyNamespace, KeyRange.ALL, (key, inA, inB) -> diff.addDifference(keyNamespace, key, inA, inB));
         }
         return diff;
     }
@@ -37,16 +37,16 @@ final class StateDiff {
     /** Hears of a key that is not the same on both sides. */
     interface Visitor {
         /** @param inA {@code null} where it is absent, like {@code inB} */
-        void differs(Bytes key, StoredValue inA, StoredValue inB);
+        void onDifference(Bytes key, StoredValue inA, StoredValue inB);
     }
 
     /** @param kind as in {@link KeyDifference} */
-    DiffTotals tally(String kind) {
-        return tallies.getOrDefault(kind, DiffTotals.NONE);
+    DiffTotals totals(String kind) {
+        return totalsByKind.getOrDefault(kind, DiffTotals.NONE);
     }
 
-    List<KeyDifference> first() {
-        return List.copyOf(first);
+    List<KeyDifference> firstDifferences() {
+        return List.copyOf(firstDifferences);
     }
 
     long count() {
@@ -54,40 +54,41 @@ final class StateDiff {
     }
 
     /** Visits the keys of a range that differ, in order. */
-    static void walk(KeySpaceReader inA, KeySpaceReader inB, KeyNamespace space, KeyRange range, Visitor visitor) {
-        PagedCursor a = new PagedCursor(inA, space, range);
-        PagedCursor b = new PagedCursor(inB, space, range);
+    static void walk(
+            KeySpaceReader inA, KeySpaceReader inB, KeyNamespace keyNamespace, KeyRange range, Visitor visitor) {
+        PagedCursor a = new PagedCursor(inA, keyNamespace, range);
+        PagedCursor b = new PagedCursor(inB, keyNamespace, range);
         while (a.peek() != null || b.peek() != null) {
             int order = a.peek() == null
                     ? 1
                     : b.peek() == null ? -1 : a.peek().key().compareTo(b.peek().key());
             if (order < 0) {
                 PagedCursor.Entry only = a.next();
-                visitor.differs(only.key(), only.value(), null);
+                visitor.onDifference(only.key(), only.value(), null);
             } else if (order > 0) {
                 PagedCursor.Entry only = b.next();
-                visitor.differs(only.key(), null, only.value());
+                visitor.onDifference(only.key(), null, only.value());
             } else {
                 PagedCursor.Entry one = a.next();
                 StoredValue other = b.next().value();
                 if (!one.value().equals(other)) {
-                    visitor.differs(one.key(), one.value(), other);
+                    visitor.onDifference(one.key(), one.value(), other);
                 }
             }
         }
     }
 
-    private void note(KeyNamespace space, Bytes key, StoredValue a, StoredValue b) {
+    private void addDifference(KeyNamespace keyNamespace, Bytes key, StoredValue a, StoredValue b) {
         count++;
         String kind = kind(a, b);
         long bytes = (long) key.length() + (b == null ? a : b).value().length();
-        tallies.merge(kind, DiffTotals.NONE.plus(bytes), (before, one) -> before.plus(bytes));
-        if (first.size() >= limit) {
+        totalsByKind.merge(kind, DiffTotals.NONE.plus(bytes), (before, one) -> before.plus(bytes));
+        if (firstDifferences.size() >= limit) {
             return;
         }
         PrintableBytes shown = PrintableBytes.of(key);
-        first.add(new KeyDifference(
-                PrintableBytes.name(space),
+        firstDifferences.add(new KeyDifference(
+                PrintableBytes.spaceName(keyNamespace),
                 shown.data(),
                 shown.encoding(),
                 a == null ? null : a.revision(),
@@ -108,31 +109,31 @@ final class StateDiff {
     /** The keys of a range in order, a page at a time. */
     private static final class PagedCursor {
         private final KeySpaceReader reader;
-        private final KeyNamespace space;
+        private final KeyNamespace keyNamespace;
         private final Deque<Entry> page = new ArrayDeque<>();
-        private KeyRange left;
+        private KeyRange remaining;
         private boolean atEnd;
 
         record Entry(Bytes key, StoredValue value) {}
 
-        PagedCursor(KeySpaceReader reader, KeyNamespace space, KeyRange range) {
+        PagedCursor(KeySpaceReader reader, KeyNamespace keyNamespace, KeyRange range) {
             this.reader = reader;
-            this.space = space;
-            this.left = range;
+            this.keyNamespace = keyNamespace;
+            this.remaining = range;
         }
 
         Entry peek() {
             if (page.isEmpty() && !atEnd) {
                 long[] bytes = {0};
                 atEnd = true;
-                reader.scan(space, left, false, (key, value) -> {
+                reader.scan(keyNamespace, remaining, false, (key, value) -> {
                     page.add(new Entry(key, value));
                     bytes[0] += value.value().length();
                     atEnd = page.size() < PAGE_KEYS && bytes[0] < PAGE_BYTES;
                     return atEnd;
                 });
                 if (!atEnd) {
-                    left = new KeyRange(page.getLast().key().successor(), left.end());
+                    remaining = new KeyRange(page.getLast().key().successor(), remaining.end());
                 }
             }
             return page.peek();

@@ -38,22 +38,22 @@ record StateHashReport(
      * @throws OfflineException if the state at {@code index} cannot be rebuilt, or is damaged
      */
     static StateHashReport at(
-            Disk disk, DataDirectoryReport reading, Long index, Path workDirectory, int sampleSize, long seed)
+            Disk disk, DataDirectoryReport report, Long index, Path workDirectory, int sampleSize, long seed)
             throws IOException {
-        RecoverableRange reach = RecoverableRange.of(reading);
-        long wanted = index != null ? index : highest(reading, reach);
-        ReplayBase base = reach.baseOf(wanted)
+        RecoverableRange range = RecoverableRange.of(report);
+        long targetIndex = index != null ? index : highestIndex(report, range);
+        ReplayBase base = range.baseOf(targetIndex)
                 .orElseThrow(() -> new OfflineException(
                         AgentExitCode.NOT_FOUND,
-                        "the state at index " + wanted + " cannot be rebuilt from " + reading.path(),
-                        "--at-index with one of: " + reach.text()));
-        try (RebuiltState state = RebuiltState.of(disk, reading, base, wanted, workDirectory)) {
+                        "the state at index " + targetIndex + " cannot be rebuilt from " + report.path(),
+                        "--at-index with one of: " + range.describe()));
+        try (RebuiltState state = RebuiltState.of(disk, report, base, targetIndex, workDirectory)) {
             SamplingReader sample = new SamplingReader(state.reader(), sampleSize, seed);
-            state.verifiedTotals(reading, sample);
+            state.verifyTotals(report, sample);
             StateHeader header = state.header();
             return new StateHashReport(
-                    reading.path().toString(),
-                    reading.clusterId().map(Object::toString).orElse(null),
+                    report.path().toString(),
+                    report.clusterId().map(Object::toString).orElse(null),
                     header.applied().index(),
                     header.applied().term(),
                     header.epoch(),
@@ -62,22 +62,22 @@ record StateHashReport(
                     header.dataBytes(),
                     header.revision(),
                     header.stampMillis(),
-                    reach.knownCommitted(),
+                    range.knownCommitted(),
                     base.index(),
                     sampleSize == 0 ? null : sample.keys());
         }
     }
 
-    private static long highest(DataDirectoryReport reading, RecoverableRange reach) throws OfflineException {
-        return reach.highest()
-                .orElseThrow(() -> RebuiltState.damaged(
-                        reading,
-                        "no state can be rebuilt from " + reading.path()
+    private static long highestIndex(DataDirectoryReport report, RecoverableRange range) throws OfflineException {
+        return range.highest()
+                .orElseThrow(() -> RebuiltState.corruptionError(
+                        report,
+                        "no state can be rebuilt from " + report.path()
                                 + ": no snapshot can be used, and the log does not begin with entry 1"));
     }
 
     TextOutputBuilder lines() {
-        TextOutputBuilder lines = new TextOutputBuilder()
+        TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                 .field("state hash", stateHash)
                 .field("index", index + " (term " + term + ", epoch " + epoch + ")")
                 .field("keys", keyCount + " (" + dataBytes + " bytes)")
@@ -91,7 +91,7 @@ record StateHashReport(
                                 : "up to " + committed + "; only the other members know whether " + (committed + 1)
                                         + " to " + index + " are committed too");
         if (sample != null) {
-            lines.table(
+            textOutputBuilder.table(
                     List.of("SAMPLED KEY", "REVISION"),
                     sample.stream()
                             .map(one -> List.of(
@@ -99,6 +99,6 @@ record StateHashReport(
                                     Long.toString(one.revision())))
                             .toList());
         }
-        return lines;
+        return textOutputBuilder;
     }
 }

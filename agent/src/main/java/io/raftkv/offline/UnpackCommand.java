@@ -108,17 +108,19 @@ final class UnpackCommand extends OfflineSubcommand {
         StagedDirectory target = StagedDirectory.of(disk, paths.get(paths.size() - 1));
         try {
             Optional<BackupKey> key = keyFile == null ? Optional.empty() : Optional.of(BackupKey.read(keyFile));
-            RestoreTarget wanted = end == null ? RestoreTarget.LATEST : end.target();
+            RestoreTarget restoreTarget = end == null ? RestoreTarget.LATEST : end.target();
             if (dryRun) {
-                RestorePoint point = new RestorePointSearch(disk, key).find(archives, wanted, BackupProgress.NONE);
+                RestorePoint point =
+                        new RestorePointSearch(disk, key).find(archives, restoreTarget, BackupProgress.NONE);
                 UnpackReport plan = UnpackReport.of("planned", point, clusterId, target.path());
                 print("Unpacking", plan, plan.lines());
                 return AgentExitCode.OK;
             }
             BackupExtractor plain = new BackupExtractor(disk, key);
-            BackupExtractor extractor = toStartOn ? plain.toStartOn() : plain;
+            BackupExtractor extractor = toStartOn ? plain.forDirectStart() : plain;
             RestorePoint[] point = new RestorePoint[1];
-            target.fill(part -> point[0] = extractor.extract(archives, wanted, part, clusterId, BackupProgress.NONE));
+            target.create(part ->
+                    point[0] = extractor.extract(archives, restoreTarget, part, clusterId, BackupProgress.NONE));
             UnpackReport done = UnpackReport.of("done", point[0], clusterId, target.path());
             print("Unpacking", done, done.lines());
             return AgentExitCode.OK;
@@ -212,7 +214,7 @@ final class UnpackCommand extends OfflineSubcommand {
         }
 
         TextOutputBuilder lines() {
-            TextOutputBuilder lines = new TextOutputBuilder()
+            TextOutputBuilder textOutputBuilder = new TextOutputBuilder()
                     .field(action.equals("done") ? "unpacked" : "would unpack", dataDir)
                     .field("up to", "index " + index + ", term " + term + ", " + TextOutputBuilder.time(stampMillis))
                     .field("from", "snapshot " + snapshotIndex + ", then " + logEntries + " log entries")
@@ -221,9 +223,9 @@ final class UnpackCommand extends OfflineSubcommand {
                             clusterId + (clusterId.equals(formerClusterId) ? "" : " (was " + formerClusterId + ")"))
                     .field("keys", keyCount)
                     .field("state hash", stateHash);
-            archives.forEach(archive -> lines.field("archive", archive));
-            warnings.forEach(warning -> lines.field("warning", warning));
-            return lines;
+            archives.forEach(archive -> textOutputBuilder.field("archive", archive));
+            warnings.forEach(warning -> textOutputBuilder.field("warning", warning));
+            return textOutputBuilder;
         }
     }
 }

@@ -47,14 +47,14 @@ final class WalDumpCommand extends OfflineSubcommand {
             throw new OfflineException(
                     AgentExitCode.USAGE, "--to " + to + " is before --from " + from, "--from " + to + " --to " + from);
         }
-        try (LockedDataDirectory stopped = LockedDataDirectory.toRead(disk, directory)) {
+        try (LockedDataDirectory stopped = LockedDataDirectory.openForReading(disk, directory)) {
             return dump(stopped.path());
         }
     }
 
     private AgentExitCode dump(Path path) throws IOException {
         WalScanner scan = new WalScanner(disk, path);
-        WalReport report = (to == null ? scan : scan.upTo(to)).run(this::show);
+        WalReport report = (to == null ? scan : scan.upTo(to)).run(this::printEntry);
         WalVerdict verdict = report.verdict();
         printLine(
                 "WalVerdict",
@@ -68,10 +68,10 @@ final class WalDumpCommand extends OfflineSubcommand {
         return verdict.usable() ? AgentExitCode.OK : AgentExitCode.DAMAGED;
     }
 
-    private void show(WalEntry entry, Path file, long offset, long lengthBytes) {
+    private void printEntry(WalEntry entry, Path file, long offset, long lengthBytes) {
         if (entry.index() >= from) {
-            DumpedEntry shown = DumpedEntry.of(entry, file, offset, lengthBytes, values);
-            printLine("WalEntry", shown, shown.lines());
+            DumpedEntry dumped = DumpedEntry.of(entry, file, offset, lengthBytes, values);
+            printLine("WalEntry", dumped, dumped.lines());
         }
     }
 }

@@ -20,13 +20,13 @@ import java.util.List;
 
 /** Applies the entries of a log to a state, in runs, as a running node does. */
 final class WalReplayer implements WalEntryVisitor {
-    private static final int RUN_ENTRIES_MAX = 256;
-    private static final long RUN_BYTES_MAX = 8L << 20;
+    private static final int MAX_BATCH_ENTRIES = 256;
+    private static final long MAX_BATCH_BYTES = 8L << 20;
 
     private final KvStateMachine machine;
     private final long appliedBefore;
     private final List<CommittedEntry> run = new ArrayList<>();
-    private long runBytes;
+    private long batchBytes;
     private LogPosition last;
 
     private WalReplayer(KvStateMachine machine) {
@@ -44,7 +44,7 @@ final class WalReplayer implements WalEntryVisitor {
         WalReplayer replay = new WalReplayer(machine);
         if (replay.last.index() < upTo) {
             new WalScanner(disk, directory).from(replay.last.index()).upTo(upTo).run(replay);
-            replay.applyRun();
+            replay.applyBatch();
         }
         StateHeader header = machine.skip(replay.last);
         Check.invariant(header.applied().index() == upTo, "replayed to %s, expected %s", header.applied(), upTo);
@@ -66,17 +66,17 @@ final class WalReplayer implements WalEntryVisitor {
         } catch (CommandFormatException e) {
             throw new WalCorruptException(file, offset, "entry " + entry.index() + ": " + e.getMessage());
         }
-        runBytes += length;
-        if (run.size() >= RUN_ENTRIES_MAX || runBytes >= RUN_BYTES_MAX) {
-            applyRun();
+        batchBytes += length;
+        if (run.size() >= MAX_BATCH_ENTRIES || batchBytes >= MAX_BATCH_BYTES) {
+            applyBatch();
         }
     }
 
-    private void applyRun() {
+    private void applyBatch() {
         if (!run.isEmpty()) {
             machine.apply(run);
             run.clear();
-            runBytes = 0;
+            batchBytes = 0;
         }
     }
 }

@@ -22,12 +22,12 @@ public interface EngineFiles {
      * had before.
      *
      * @param directory a published, verified snapshot
-     * @param asPlaced its manifest as the group must know it, with the group's cluster id and epoch, and the members at
+     * @param manifest its manifest as the group must know it, with the group's cluster id and epoch, and the members at
      *     the snapshot. A founder passes its new epoch and itself as the only voter. Members that install the snapshot
      *     get this manifest, not the one in {@code directory}
      */
-    void placeSnapshot(Path directory, SnapshotManifest asPlaced) throws IOException;
+    void placeSnapshot(Path directory, SnapshotManifest manifest) throws IOException;
 
     /** The engine starts from its log alone, which must then start at index 1 or be empty. */
-    void placeNoSnapshot() throws IOException;
+    void clearSnapshot() throws IOException;
 }

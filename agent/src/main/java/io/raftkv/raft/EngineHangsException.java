@@ -7,8 +7,8 @@ package io.raftkv.raft;
 public final class EngineHangsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    public EngineHangsException(String message, StackTraceElement[] where) {
+    public EngineHangsException(String message, StackTraceElement[] stackTrace) {
         super(message);
-        setStackTrace(where);
+        setStackTrace(stackTrace);
     }
 }

@@ -10,7 +10,7 @@ public enum EngineRole {
     INACTIVE;
 
     /** Whether a member in this role is asked for its vote, and counts where a majority is needed. */
-    public boolean votes() {
+    public boolean isVoter() {
         return this == LEADER || this == FOLLOWER || this == CANDIDATE;
     }
 }

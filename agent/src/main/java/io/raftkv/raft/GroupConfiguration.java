@@ -70,12 +70,12 @@ public record GroupConfiguration(
         return new GroupConfiguration(peers(lines, 0), peers(lines, 1), peers(lines, 2), peers(lines, 3));
     }
 
-    private static List<PeerAddress> peers(String[] lines, int which) {
-        String prefix = NAMES.get(which) + " ";
-        if (!lines[which].startsWith(prefix)) {
-            throw new IllegalArgumentException("a configuration without its list of " + NAMES.get(which));
+    private static List<PeerAddress> peers(String[] lines, int index) {
+        String prefix = NAMES.get(index) + " ";
+        if (!lines[index].startsWith(prefix)) {
+            throw new IllegalArgumentException("a configuration without its list of " + NAMES.get(index));
         }
-        String list = lines[which].substring(prefix.length());
+        String list = lines[index].substring(prefix.length());
         return list.isEmpty()
                 ? List.of()
                 : Stream.of(list.split(",", -1)).map(PeerAddress::parse).toList();

@@ -4,15 +4,15 @@ package io.raftkv.raft;
 @FunctionalInterface
 public interface ProposalTimingListener {
     /** Tells nobody. */
-    ProposalTimingListener UNHEARD = (queueNanos, gatheringNanos, forceNanos, commitNanos, applyNanos) -> {};
+    ProposalTimingListener NONE = (queueNanos, batchingNanos, fsyncNanos, commitNanos, applyNanos) -> {};
 
     /**
      * @param queueNanos until the last batch was sent that had no room for the command
-     * @param gatheringNanos from then until its own batch was sent
-     * @param forceNanos part of {@code commitNanos}: this node's own write and force; -1 if a majority was faster,
+     * @param batchingNanos from then until its own batch was sent
+     * @param fsyncNanos part of {@code commitNanos}: this node's own write and force; -1 if a majority was faster,
      *     or if unknown
      * @param commitNanos from there until its entry was committed
      * @param applyNanos from then until its result was known
      */
-    void took(long queueNanos, long gatheringNanos, long forceNanos, long commitNanos, long applyNanos);
+    void onTiming(long queueNanos, long batchingNanos, long fsyncNanos, long commitNanos, long applyNanos);
 }

@@ -37,7 +37,7 @@ public final class Proposer implements AutoCloseable {
     static final int SINGLES_IN_FLIGHT_MAX = 256;
 
     /** The fraction of the last round for which the next batch waits for the same clients. */
-    private static final int GATHERING_FRACTION = 4;
+    private static final int LINGER_DIVISOR = 4;
 
     /** Smaller batches do not go out beside another: a few clients are faster together. */
     private static final int SECOND_BATCH_MIN = 4;
@@ -46,7 +46,7 @@ public final class Proposer implements AutoCloseable {
     private final LongSupplier clockMillis;
     private final Supplier<ClockReading> serviceClock;
     private final LongSupplier clockNanos;
-    private final Runnable submitted;
+    private final Runnable onSubmit;
     private final ProposerListener listener;
     private final int batchSize;
     private final long batchBytes;
@@ -83,12 +83,12 @@ public final class Proposer implements AutoCloseable {
             Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
             ProposerListener listener,
-            Runnable submitted) {
+            Runnable onSubmit) {
         this.engine = engine;
         this.clockMillis = clockMillis;
         this.serviceClock = serviceClock;
         this.clockNanos = clockNanos;
-        this.submitted = submitted;
+        this.onSubmit = onSubmit;
         this.lastTakeNanos = clockNanos.getAsLong();
         this.listener = listener;
         this.batchSize = options.batchEnabled() ? options.batchSize() : 1;
@@ -102,7 +102,7 @@ public final class Proposer implements AutoCloseable {
      * One without a thread: batches go out in {@link #proposeDue} only, on the thread that calls it, and time passes as
      * {@code clockNanos} says.
      *
-     * @param submitted called after each submission
+     * @param onSubmit called after each submission
      */
     public static Proposer onDemand(
             RaftEngine engine,
@@ -110,8 +110,8 @@ public final class Proposer implements AutoCloseable {
             LongSupplier clockMillis,
             Supplier<ClockReading> serviceClock,
             LongSupplier clockNanos,
-            Runnable submitted) {
-        return new Proposer(engine, options, clockMillis, serviceClock, clockNanos, ProposerListener.NONE, submitted);
+            Runnable onSubmit) {
+        return new Proposer(engine, options, clockMillis, serviceClock, clockNanos, ProposerListener.NONE, onSubmit);
     }
 
     private record PendingCommand(
@@ -129,13 +129,13 @@ public final class Proposer implements AutoCloseable {
      * {@link ProposalRejectionReason#OVERLOADED} when the queue is full.
      */
     public CompletableFuture<CommandResult> submit(Command command) {
-        return submit(command, ProposalTimingListener.UNHEARD);
+        return submit(command, ProposalTimingListener.NONE);
     }
 
     /** As above. @param timing hears where the time went, if the command succeeds */
     public CompletableFuture<CommandResult> submit(Command command, ProposalTimingListener timing) {
         CompletableFuture<CommandResult> future = new CompletableFuture<>();
-        PendingCommand waiting =
+        PendingCommand pendingCommand =
                 new PendingCommand(command, CommandCodec.sizeBytes(command), clockNanos.getAsLong(), future, timing);
         lock.lock();
         try {
@@ -147,8 +147,8 @@ public final class Proposer implements AutoCloseable {
                 future.completeExceptionally(new ProposalRejectedException(
                         ProposalRejectionReason.OVERLOADED, "too many writes are waiting (" + queueCapacity + ")"));
             } else {
-                queue.add(waiting);
-                queuedBytes += waiting.bytes();
+                queue.add(pendingCommand);
+                queuedBytes += pendingCommand.bytes();
                 // A command that joins a waiting batch need not wake the thread before the batch can be sent.
                 if (queue.size() == 1 || isDue()) {
                     changed.signal();
@@ -157,7 +157,7 @@ public final class Proposer implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        submitted.run();
+        onSubmit.run();
         return future;
     }
 
@@ -191,18 +191,18 @@ public final class Proposer implements AutoCloseable {
     /** Refuses the commands that still wait. The engine finishes those that were proposed. */
     @Override
     public void close() {
-        List<PendingCommand> refused;
+        List<PendingCommand> rejected;
         lock.lock();
         try {
             closed = true;
-            refused = List.copyOf(queue);
+            rejected = List.copyOf(queue);
             queue.clear();
             queuedBytes = 0;
             changed.signal();
         } finally {
             lock.unlock();
         }
-        fail(refused, new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the node is stopping"));
+        fail(rejected, new ProposalRejectedException(ProposalRejectionReason.STOPPED, "the node is stopping"));
     }
 
     private void run() {
@@ -234,7 +234,7 @@ public final class Proposer implements AutoCloseable {
                 return false;
             }
             long now = clockNanos.getAsLong();
-            batch = new Batch(take(), lastTakeNanos, now);
+            batch = new Batch(takeBatch(), lastTakeNanos, now);
             lastTakeNanos = now;
             inFlight++;
             lastSize = batch.commands().size();
@@ -262,7 +262,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private long remainingNanos() {
-        long allowed = inFlight == 0 ? Math.min(waitNanos, lastRoundNanos / GATHERING_FRACTION) : waitNanos;
+        long allowed = inFlight == 0 ? Math.min(waitNanos, lastRoundNanos / LINGER_DIVISOR) : waitNanos;
         return allowed - (clockNanos.getAsLong() - queue.peek().sinceNanos());
     }
 
@@ -279,7 +279,7 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private List<PendingCommand> take() {
+    private List<PendingCommand> takeBatch() {
         List<PendingCommand> batch = new ArrayList<>(Math.min(batchSize, queue.size()));
         long bytes = 0;
         while (!queue.isEmpty() && batch.size() < batchSize) {
@@ -298,9 +298,9 @@ public final class Proposer implements AutoCloseable {
         List<PendingCommand> batch = taken.commands();
         List<Command> commands = new ArrayList<>(batch.size());
         long bytes = 0;
-        for (PendingCommand waiting : batch) {
-            commands.add(waiting.command());
-            bytes += waiting.bytes();
+        for (PendingCommand pendingCommand : batch) {
+            commands.add(pendingCommand.command());
+            bytes += pendingCommand.bytes();
         }
         listener.proposed(
                 batch.size(), bytes, clockNanos.getAsLong() - batch.get(0).sinceNanos());
@@ -315,7 +315,7 @@ public final class Proposer implements AutoCloseable {
         applied.whenComplete((result, failure) -> finish(taken, proposedNanos, result, failure));
     }
 
-    private void finish(Batch taken, long proposedNanos, ProposalResult applied, Throwable failure) {
+    private void finish(Batch taken, long proposedNanos, ProposalResult proposalResult, Throwable failure) {
         List<PendingCommand> batch = taken.commands();
         lock.lock();
         try {
@@ -331,33 +331,34 @@ public final class Proposer implements AutoCloseable {
             fail(batch, failure instanceof CompletionException ? failure.getCause() : failure);
             return;
         }
-        List<CommandResult> results = applied.results();
+        List<CommandResult> results = proposalResult.results();
         if (results.size() != batch.size()) {
             fail(batch, new OutcomeUnknownException(batch.size() + " commands and " + results.size() + " results"));
             return;
         }
         for (int i = 0; i < batch.size(); i++) {
-            PendingCommand waiting = batch.get(i);
+            PendingCommand pendingCommand = batch.get(i);
             // A caller that gave up on it may already be reading its times.
-            if (!waiting.future().isDone()) {
-                tell(waiting, taken, applied);
-                waiting.future().complete(results.get(i));
+            if (!pendingCommand.future().isDone()) {
+                reportTiming(pendingCommand, taken, proposalResult);
+                pendingCommand.future().complete(results.get(i));
             }
         }
     }
 
-    private void tell(PendingCommand waiting, Batch taken, ProposalResult applied) {
-        long gatheringSince = Math.max(waiting.sinceNanos(), taken.beforeNanos());
-        waiting.timing()
-                .took(
-                        gatheringSince - waiting.sinceNanos(),
-                        taken.takenNanos() - gatheringSince,
-                        applied.forceNanos(),
-                        applied.applyBegunNanos() - taken.takenNanos(),
-                        clockNanos.getAsLong() - applied.applyBegunNanos());
+    private void reportTiming(PendingCommand pendingCommand, Batch taken, ProposalResult proposalResult) {
+        long batchingSince = Math.max(pendingCommand.sinceNanos(), taken.beforeNanos());
+        pendingCommand
+                .timing()
+                .onTiming(
+                        batchingSince - pendingCommand.sinceNanos(),
+                        taken.takenNanos() - batchingSince,
+                        proposalResult.forceNanos(),
+                        proposalResult.applyBegunNanos() - taken.takenNanos(),
+                        clockNanos.getAsLong() - proposalResult.applyBegunNanos());
     }
 
     private static void fail(List<PendingCommand> batch, Throwable cause) {
-        batch.forEach(waiting -> waiting.future().completeExceptionally(cause));
+        batch.forEach(pendingCommand -> pendingCommand.future().completeExceptionally(cause));
     }
 }

@@ -32,20 +32,20 @@ public interface RaftEngine extends AutoCloseable {
      * As {@link #readIndex}, but in a round of its own that begins now, also while others are under way. A round makes the
      * leader tell the voters what is committed. The caller bounds how many it has.
      */
-    default CompletableFuture<Long> readIndexAlone() {
+    default CompletableFuture<Long> readIndexUncoalesced() {
         return readIndex();
     }
 
     EngineStatus status();
 
     /** The same as by its status, for every write to ask. */
-    default boolean leads() {
+    default boolean isLeader() {
         return status().role() == EngineRole.LEADER;
     }
 
     /** Whether this node leads now, and in this term. Never waits. */
-    default boolean leadsIn(long term) {
-        return leads() && status().term() == term;
+    default boolean isLeaderInTerm(long term) {
+        return isLeader() && status().term() == term;
     }
 
     /** Per peer, without this node; empty unless this node leads. */
@@ -81,7 +81,7 @@ public interface RaftEngine extends AutoCloseable {
      * That member needs the log after it, and would have to begin again. For snapshots that somebody asks for, however
      * often; the log is shortened by others.
      */
-    default CompletableFuture<SnapshotManifest> snapshotBesideTransfers() {
+    default CompletableFuture<SnapshotManifest> snapshotPreservingTransfers() {
         return snapshot();
     }
 
@@ -90,9 +90,9 @@ public interface RaftEngine extends AutoCloseable {
      * snapshot, for members that were away for a moment; they need the whole snapshot then. A member that is receiving
      * the snapshot is not disturbed. May be called at any time.
      */
-    default void shortenLog() {}
+    default void compactLog() {}
 
-    /** Like {@link #shortenLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted. */
+    /** Like {@link #compactLog}, but ignores {@code wal.compaction_margin} and returns when the segments are deleted. */
     default void purgeLog() {}
 
     /** Returns a write to the WAL, the vote file or the database that has stalled. Never waits. */

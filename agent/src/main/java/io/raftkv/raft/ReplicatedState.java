@@ -19,13 +19,13 @@ public interface ReplicatedState {
     StateHeader header();
 
     /** Applies a run of entries in one commit. Entries at or below the applied index are skipped. */
-    ApplyResult apply(List<CommittedEntry> run);
+    ApplyResult apply(List<CommittedEntry> entries);
 
     /** Moves the applied position over entries that carry no commands. Does nothing when it is there already. */
     void skip(LogPosition position);
 
     /** Stores the current configuration in the state itself, so that every checkpoint contains it. */
-    void noteMembership(Membership membership);
+    void recordMembership(Membership membership);
 
     /** Makes a checkpoint and publishes it; its index is read from it and is at least the applied index now. */
     PublishedSnapshot publish() throws IOException;

@@ -20,13 +20,13 @@ import java.util.function.Supplier;
 public final class RequestCoalescer<T> {
     private final Supplier<CompletableFuture<T>> operation;
     private final int waitingMax;
-    private final long patienceNanos;
+    private final long overlapDelayNanos;
     private final int roundsMax;
 
     private int running;
-    private long youngestBegan;
-    private boolean watched;
-    private List<CompletableFuture<T>> gathering = new ArrayList<>();
+    private long lastStartNanos;
+    private boolean checkScheduled;
+    private List<CompletableFuture<T>> waiters = new ArrayList<>();
 
     /**
      * One round at a time, however long it takes.
@@ -38,16 +38,16 @@ public final class RequestCoalescer<T> {
     }
 
     /**
-     * @param patience how long callers wait for an earlier round before another one starts next to it
+     * @param overlapDelay how long callers wait for an earlier round before another one starts next to it
      * @param roundsMax how many rounds may run at the same time
      */
     public RequestCoalescer(
-            Supplier<CompletableFuture<T>> operation, int waitingMax, Duration patience, int roundsMax) {
+            Supplier<CompletableFuture<T>> operation, int waitingMax, Duration overlapDelay, int roundsMax) {
         Check.argument(waitingMax >= 1, "waitingMax below 1: %s", waitingMax);
         Check.argument(roundsMax >= 1, "roundsMax below 1: %s", roundsMax);
         this.operation = operation;
         this.waitingMax = waitingMax;
-        this.patienceNanos = patience.toNanos();
+        this.overlapDelayNanos = overlapDelay.toNanos();
         this.roundsMax = roundsMax;
     }
 
@@ -56,46 +56,46 @@ public final class RequestCoalescer<T> {
         CompletableFuture<T> caller = new CompletableFuture<>();
         synchronized (this) {
             if (running > 0) {
-                if (gathering.size() >= waitingMax) {
+                if (waiters.size() >= waitingMax) {
                     return CompletableFuture.failedFuture(new ProposalRejectedException(
                             ProposalRejectionReason.OVERLOADED,
-                            "too many reads are waiting for confirmation (" + gathering.size() + ")"));
+                            "too many reads are waiting for confirmation (" + waiters.size() + ")"));
                 }
-                gathering.add(caller);
-                watch();
+                waiters.add(caller);
+                scheduleCheck();
                 return caller;
             }
             running = 1;
-            youngestBegan = System.nanoTime();
+            lastStartNanos = System.nanoTime();
         }
-        begin(List.of(caller));
+        startRound(List.of(caller));
         return caller;
     }
 
-    private void begin(List<CompletableFuture<T>> callers) {
+    private void startRound(List<CompletableFuture<T>> callers) {
         CompletableFuture<T> round;
         try {
             round = operation.get();
         } catch (RuntimeException e) {
             round = CompletableFuture.failedFuture(e);
         }
-        round.whenComplete((value, failure) -> end(callers, value, failure));
+        round.whenComplete((value, failure) -> completeRound(callers, value, failure));
     }
 
-    private void end(List<CompletableFuture<T>> callers, T value, Throwable failure) {
+    private void completeRound(List<CompletableFuture<T>> callers, T value, Throwable failure) {
         List<CompletableFuture<T>> next;
         synchronized (this) {
-            next = gathering;
+            next = waiters;
             if (next.isEmpty()) {
                 running--;
             } else {
-                gathering = new ArrayList<>();
-                youngestBegan = System.nanoTime();
+                waiters = new ArrayList<>();
+                lastStartNanos = System.nanoTime();
             }
         }
         // Starts the next round first, because callers of this one may keep this thread busy.
         if (!next.isEmpty()) {
-            begin(next);
+            startRound(next);
         }
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         for (CompletableFuture<T> caller : callers) {
@@ -108,33 +108,33 @@ public final class RequestCoalescer<T> {
     }
 
     /** Schedules a check for when the patience is over. There is never more than one scheduled check. */
-    private synchronized void watch() {
-        if (!watched && roundsMax > 1) {
-            watched = true;
-            long left = Math.max(0, patienceNanos - (System.nanoTime() - youngestBegan));
-            Executor later = CompletableFuture.delayedExecutor(left, TimeUnit.NANOSECONDS);
-            later.execute(this::overtake);
+    private synchronized void scheduleCheck() {
+        if (!checkScheduled && roundsMax > 1) {
+            checkScheduled = true;
+            long remainingNanos = Math.max(0, overlapDelayNanos - (System.nanoTime() - lastStartNanos));
+            Executor later = CompletableFuture.delayedExecutor(remainingNanos, TimeUnit.NANOSECONDS);
+            later.execute(this::startOverlappingRound);
         }
     }
 
-    private void overtake() {
+    private void startOverlappingRound() {
         List<CompletableFuture<T>> next = List.of();
         synchronized (this) {
-            watched = false;
-            if (gathering.isEmpty()) {
+            checkScheduled = false;
+            if (waiters.isEmpty()) {
                 return;
             }
-            if (running < roundsMax && System.nanoTime() - youngestBegan >= patienceNanos) {
-                next = gathering;
-                gathering = new ArrayList<>();
+            if (running < roundsMax && System.nanoTime() - lastStartNanos >= overlapDelayNanos) {
+                next = waiters;
+                waiters = new ArrayList<>();
                 running++;
-                youngestBegan = System.nanoTime();
+                lastStartNanos = System.nanoTime();
             } else if (running < roundsMax) {
-                watch();
+                scheduleCheck();
             }
         }
         if (!next.isEmpty()) {
-            begin(next);
+            startRound(next);
         }
     }
 }

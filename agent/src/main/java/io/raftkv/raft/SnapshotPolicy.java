@@ -30,7 +30,7 @@ public record SnapshotPolicy(long everyOperations, Duration minInterval, Duratio
      * @param sinceLast since the last one ended, or since the node started
      * @param lastDuration how long the last one took, zero before the first
      */
-    public boolean due(long operationsSinceSnapshot, Duration sinceLast, Duration lastDuration) {
+    public boolean isDue(long operationsSinceSnapshot, Duration sinceLast, Duration lastDuration) {
         if (operationsSinceSnapshot < everyOperations) {
             return false;
         }

@@ -21,118 +21,120 @@ import java.util.function.Consumer;
  * again: so two nodes never count on each other, and none restarts in the middle of an operator's procedure.
  */
 public final class CoordinatedRestart {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** If this process is killed, the others wait no longer than this. */
     private static final Duration LEASE_TTL = Duration.ofMinutes(1);
 
-    private static final Duration RENEW_EVERY = Duration.ofSeconds(10);
-    private static final Set<String> FILES_GONE = Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
+    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(10);
+    private static final Set<String> MISSING_FILE_PROBLEMS =
+            Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
 
     private final String node;
     private final String url;
-    private final RestartClient agents;
-    private final Duration patience;
-    private final Consumer<String> say;
+    private final RestartClient restartClient;
+    private final Duration timeout;
+    private final Consumer<String> output;
 
     /**
      * @param url of the node's own agent
-     * @param patience for the turn, and once more for the node to serve again
+     * @param timeout for the turn, and once more for the node to serve again
      */
-    public CoordinatedRestart(String node, String url, RestartClient agents, Duration patience, Consumer<String> say) {
+    public CoordinatedRestart(
+            String node, String url, RestartClient restartClient, Duration timeout, Consumer<String> output) {
         this.node = node;
         this.url = url;
-        this.agents = agents;
-        this.patience = patience;
-        this.say = say;
+        this.restartClient = restartClient;
+        this.timeout = timeout;
+        this.output = output;
     }
 
     /** @param restart a command that ends the agent and starts it again */
     public AgentExitCode run(ProcessBuilder restart) throws IOException, InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        boolean waits = false;
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        boolean waitReported = false;
         while (true) {
             Optional<HeldLease> turn;
             try {
-                HealthResponse own = agents.health(url);
-                Optional<HealthProblem> gone = filesGone(own);
+                HealthResponse health = restartClient.health(url);
+                Optional<HealthProblem> gone = missingFilesProblem(health);
                 if (gone.isPresent()) {
-                    say.accept(node + " was not restarted: " + gone.get().text());
+                    output.accept(node + " was not restarted: " + gone.get().text());
                     return AgentExitCode.REFUSED;
                 }
-                turn = votes(own) ? take() : Optional.empty();
-            } catch (IOException notNow) {
-                if (System.nanoTime() - end >= 0) {
-                    say.accept(node + " was not restarted, and its old process is still running: " + notNow.getMessage()
-                            + ". Later, run: raftkvctl node restart " + node);
+                turn = isVoter(health) ? acquireLease() : Optional.empty();
+            } catch (IOException blocked) {
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    output.accept(node + " was not restarted, and its old process is still running: "
+                            + blocked.getMessage() + ". Later, run: raftkvctl node restart " + node);
                     return AgentExitCode.REFUSED;
                 }
-                if (!waits) {
-                    say.accept(node + " is waiting for its turn to restart: " + notNow.getMessage());
-                    waits = true;
+                if (!waitReported) {
+                    output.accept(node + " is waiting for its turn to restart: " + blocked.getMessage());
+                    waitReported = true;
                 }
-                Thread.sleep(LOOK_EVERY.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
                 continue;
             }
-            return turn.isPresent() ? during(turn.get(), restart) : atOnce(restart);
+            return turn.isPresent() ? restartWithLease(turn.get(), restart) : restartImmediately(restart);
         }
     }
 
     /** For a node that nobody counts on, or that has nobody else. */
-    public static AgentExitCode atOnce(ProcessBuilder restart) throws IOException, InterruptedException {
+    public static AgentExitCode restartImmediately(ProcessBuilder restart) throws IOException, InterruptedException {
         return restart.start().waitFor() == 0 ? AgentExitCode.OK : AgentExitCode.FAILURE;
     }
 
-    private static Optional<HealthProblem> filesGone(HealthResponse own) {
-        return Optional.ofNullable(own.problems()).orElse(List.of()).stream()
-                .filter(problem -> FILES_GONE.contains(problem.code()))
+    private static Optional<HealthProblem> missingFilesProblem(HealthResponse health) {
+        return Optional.ofNullable(health.problems()).orElse(List.of()).stream()
+                .filter(problem -> MISSING_FILE_PROBLEMS.contains(problem.code()))
                 .findFirst();
     }
 
     /** Version 1.0.0 does not tell, so it does unless it still waits to start. */
-    private static boolean votes(HealthResponse own) {
-        return own.votes() == null ? Set.of("healthy", "degraded").contains(own.status()) : own.votes();
+    private static boolean isVoter(HealthResponse health) {
+        return health.votes() == null ? Set.of("healthy", "degraded").contains(health.status()) : health.votes();
     }
 
     /**
      * @return empty for the only voter: its clients have to wait whenever it restarts
      * @throws IOException saying why not now
      */
-    private Optional<HeldLease> take() throws IOException, InterruptedException {
+    private Optional<HeldLease> acquireLease() throws IOException, InterruptedException {
         List<NodeView> others = otherVoters(url);
         if (others.isEmpty()) {
             return Optional.empty();
         }
-        requireOthers();
+        requireQuorumWithoutNode();
         String holder = node + " pid " + ProcessHandle.current().pid();
         LeaseRequest request = new LeaseRequest(holder, "restart of " + node, LEASE_TTL.toMillis(), null);
-        HeldLease turn = new HeldLease(agents.takeLease(url, request), others);
+        HeldLease heldLease = new HeldLease(restartClient.acquireLease(url, request), others);
         try {
-            requireOthers(); // who had the turn a moment ago may not have come back
+            requireQuorumWithoutNode(); // who had the turn a moment ago may not have come back
         } catch (IOException e) {
-            turn.release();
+            heldLease.release();
             throw e;
         }
-        return Optional.of(turn);
+        return Optional.of(heldLease);
     }
 
-    private List<NodeView> otherVoters(String asked) throws IOException, InterruptedException {
-        return agents.nodes(asked).nodes().stream()
+    private List<NodeView> otherVoters(String agentUrl) throws IOException, InterruptedException {
+        return restartClient.nodes(agentUrl).nodes().stream()
                 .filter(member ->
                         member.suffrage().equals("Voter") && !member.id().equals(node))
                 .toList();
     }
 
     /** Of two voters, neither can do without the other: there it is enough that the other one is well. */
-    private void requireOthers() throws IOException, InterruptedException {
-        LeaderResponse leader = agents.leader(url);
+    private void requireQuorumWithoutNode() throws IOException, InterruptedException {
+        LeaderResponse leader = restartClient.leader(url);
         if (leader.leaderHttp() == null) {
             throw new IOException("the cluster has no leader");
         }
         List<NodeView> others = otherVoters(leader.leaderHttp());
         List<String> missing = new ArrayList<>();
         for (NodeView other : others) {
-            boolean follows = other.status().equals("up") && other.lag() != null && other.lag() <= Quorum.LAG_MAX;
-            if (!follows || !agents.isReady(other.http())) {
+            boolean caughtUp = other.status().equals("up") && other.lag() != null && other.lag() <= Quorum.LAG_MAX;
+            if (!caughtUp || !restartClient.isReady(other.http())) {
                 missing.add(other.id());
             }
         }
@@ -143,27 +145,28 @@ public final class CoordinatedRestart {
         }
     }
 
-    private AgentExitCode during(HeldLease turn, ProcessBuilder restart) throws IOException, InterruptedException {
+    private AgentExitCode restartWithLease(HeldLease heldLease, ProcessBuilder restart)
+            throws IOException, InterruptedException {
         try {
             Process command = restart.start();
-            while (!command.waitFor(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                turn.keep();
+            while (!command.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                heldLease.renewIfDue();
             }
             if (command.exitValue() != 0) {
                 return AgentExitCode.FAILURE;
             }
-            long end = System.nanoTime() + patience.toNanos();
-            while (!agents.isReady(url)) {
-                if (System.nanoTime() - end >= 0) {
-                    say.accept(node + " was restarted, but is not serving yet. To diagnose, run: raftkvctl doctor");
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            while (!restartClient.isReady(url)) {
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    output.accept(node + " was restarted, but is not serving yet. To diagnose, run: raftkvctl doctor");
                     return AgentExitCode.FAILURE;
                 }
-                turn.keep();
-                Thread.sleep(LOOK_EVERY.toMillis());
+                heldLease.renewIfDue();
+                Thread.sleep(POLL_INTERVAL.toMillis());
             }
             return AgentExitCode.OK;
         } finally {
-            turn.release();
+            heldLease.release();
         }
     }
 
@@ -178,21 +181,21 @@ public final class CoordinatedRestart {
             this.others = others;
         }
 
-        void keep() throws InterruptedException {
-            if (System.nanoTime() - renewedNanos >= RENEW_EVERY.toNanos()) {
-                tellOne(agents::renewLease);
+        void renewIfDue() throws InterruptedException {
+            if (System.nanoTime() - renewedNanos >= RENEW_INTERVAL.toNanos()) {
+                sendToAnyVoter(restartClient::renewLease);
                 renewedNanos = System.nanoTime();
             }
         }
 
         void release() throws InterruptedException {
-            tellOne(agents::releaseLease);
+            sendToAnyVoter(restartClient::releaseLease);
         }
 
-        private void tellOne(LeaseCall call) throws InterruptedException {
+        private void sendToAnyVoter(LeaseCall call) throws InterruptedException {
             for (NodeView other : others) {
                 try {
-                    call.to(other.http(), lease);
+                    call.send(other.http(), lease);
                     return;
                 } catch (IOException tryTheNext) {
                     continue;
@@ -203,6 +206,6 @@ public final class CoordinatedRestart {
 
     @FunctionalInterface
     private interface LeaseCall {
-        void to(String agent, long lease) throws IOException, InterruptedException;
+        void send(String agent, long lease) throws IOException, InterruptedException;
     }
 }

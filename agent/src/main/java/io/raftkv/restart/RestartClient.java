@@ -48,39 +48,39 @@ public final class RestartClient {
     boolean isReady(String agent) throws InterruptedException {
         try {
             return send(request("GET", agent + "/ready")).getStatus() == 200;
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             return false;
         }
     }
 
     LeaderResponse leader(String agent) throws IOException, InterruptedException {
-        return answer(request("GET", agent + "/cluster/leader"), LeaderResponse.class);
+        return call(request("GET", agent + "/cluster/leader"), LeaderResponse.class);
     }
 
     NodesResponse nodes(String agent) throws IOException, InterruptedException {
-        return answer(request("GET", agent + "/cluster/nodes"), NodesResponse.class);
+        return call(request("GET", agent + "/cluster/nodes"), NodesResponse.class);
     }
 
     /** @return its number */
-    long takeLease(String agent, LeaseRequest lease) throws IOException, InterruptedException {
-        Request request = asAdministrator("POST", agent + LEASE)
+    long acquireLease(String agent, LeaseRequest lease) throws IOException, InterruptedException {
+        Request request = adminRequest("POST", agent + LEASE)
                 .body(new BytesRequestContent("application/json", Json.mapper().writeValueAsBytes(lease)));
-        return answer(request, LeaseResponse.class).lease();
+        return call(request, LeaseResponse.class).lease();
     }
 
     void renewLease(String agent, long lease) throws IOException, InterruptedException {
-        answer(aboutLease("PUT", agent, lease), LeaseResponse.class);
+        call(leaseRequest("PUT", agent, lease), LeaseResponse.class);
     }
 
     void releaseLease(String agent, long lease) throws IOException, InterruptedException {
-        answer(aboutLease("DELETE", agent, lease), LeaseResponse.class);
+        call(leaseRequest("DELETE", agent, lease), LeaseResponse.class);
     }
 
-    private Request aboutLease(String method, String agent, long lease) {
-        return asAdministrator(method, agent + LEASE).headers(headers -> headers.put("X-Raftkv-Lease", lease));
+    private Request leaseRequest(String method, String agent, long lease) {
+        return adminRequest(method, agent + LEASE).headers(headers -> headers.put("X-Raftkv-Lease", lease));
     }
 
-    private Request asAdministrator(String method, String url) {
+    private Request adminRequest(String method, String url) {
         return request(method, url)
                 .headers(headers ->
                         token.get().ifPresent(secret -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + secret)));
@@ -90,7 +90,7 @@ public final class RestartClient {
         return client.newRequest(url).method(method).timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static <T> T answer(Request request, Class<T> type) throws IOException, InterruptedException {
+    private static <T> T call(Request request, Class<T> type) throws IOException, InterruptedException {
         ContentResponse response = send(request);
         JsonNode body = Json.mapper().readTree(response.getContent());
         if (response.getStatus() != 200) {

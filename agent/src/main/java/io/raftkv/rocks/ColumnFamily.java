@@ -22,7 +22,7 @@ enum ColumnFamily {
         return familyName.clone();
     }
 
-    static ColumnFamily of(KeyNamespace space) {
-        return space == KeyNamespace.DATA ? DATA : SYSTEM;
+    static ColumnFamily of(KeyNamespace keyNamespace) {
+        return keyNamespace == KeyNamespace.DATA ? DATA : SYSTEM;
     }
 }

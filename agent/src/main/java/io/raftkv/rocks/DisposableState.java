@@ -91,9 +91,9 @@ public final class DisposableState implements CheckpointableKeySpace {
 
     @Override
     public void checkpoint(Path target) throws IOException {
-        StateGeneration generation = retained();
+        StateGeneration generation = retainCurrent();
         try {
-            requireRoom(generation.keySpace().unflushedBytes());
+            requireDiskSpace(generation.keySpace().unflushedBytes());
             generation.keySpace().checkpoint(target);
         } finally {
             generation.release();
@@ -101,8 +101,8 @@ public final class DisposableState implements CheckpointableKeySpace {
     }
 
     @Override
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        return read(keySpace -> keySpace.get(space, key));
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return read(keySpace -> keySpace.get(keyNamespace, key));
     }
 
     @Override
@@ -116,24 +116,24 @@ public final class DisposableState implements CheckpointableKeySpace {
     }
 
     @Override
-    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
         read(keySpace -> {
-            keySpace.scan(space, range, reverse, visitor);
+            keySpace.scan(keyNamespace, range, reverse, visitor);
             return null;
         });
     }
 
     @Override
-    public void commit(ChangeSet changes, StateHeader header) {
+    public void commit(ChangeSet changeSet, StateHeader header) {
         read(keySpace -> {
-            keySpace.commit(changes, header);
+            keySpace.commit(changeSet, header);
             return null;
         });
     }
 
     @Override
     public KeySpaceView view() {
-        StateGeneration generation = retained();
+        StateGeneration generation = retainCurrent();
         try {
             return generation.keySpace().view(generation::release);
         } catch (RuntimeException e) {
@@ -187,16 +187,16 @@ public final class DisposableState implements CheckpointableKeySpace {
             flush(keySpace);
             long free = disk.usableBytes(directory);
             TableCompaction tables = keySpace.compaction();
-            return tables.compact(tables.tableBytes() < free / 2, () -> closed || !hasFree(free / 4));
+            return tables.compact(tables.tableBytes() < free / 2, () -> closed || !hasFreeSpace(free / 4));
         });
     }
 
     private void flush(RocksKeySpace keySpace) throws IOException, RocksDBException {
-        requireRoom(keySpace.unflushedBytes());
+        requireDiskSpace(keySpace.unflushedBytes());
         keySpace.compaction().flush();
     }
 
-    private boolean hasFree(long bytes) {
+    private boolean hasFreeSpace(long bytes) {
         try {
             return disk.usableBytes(directory) >= bytes;
         } catch (IOException unknown) {
@@ -209,7 +209,7 @@ public final class DisposableState implements CheckpointableKeySpace {
     }
 
     private <T> T maintain(Maintenance<T> maintenance) throws IOException {
-        StateGeneration generation = retained();
+        StateGeneration generation = retainCurrent();
         try {
             return maintenance.run(generation.keySpace());
         } catch (RocksDBException e) {
@@ -219,17 +219,17 @@ public final class DisposableState implements CheckpointableKeySpace {
         }
     }
 
-    private <T> T read(Function<RocksKeySpace, T> reading) {
-        StateGeneration generation = retained();
+    private <T> T read(Function<RocksKeySpace, T> reader) {
+        StateGeneration generation = retainCurrent();
         try {
-            return reading.apply(generation.keySpace());
+            return reader.apply(generation.keySpace());
         } finally {
             generation.release();
         }
     }
 
     /** RocksDB accepts no more writes once a flush has found the disk full, and that would end the node. */
-    private void requireRoom(long unflushedBytes) throws IOException {
+    private void requireDiskSpace(long unflushedBytes) throws IOException {
         long needed = unflushedBytes + FLUSH_MARGIN_BYTES;
         long free = disk.usableBytes(directory);
         if (free < needed) {
@@ -241,14 +241,14 @@ public final class DisposableState implements CheckpointableKeySpace {
         }
     }
 
-    private StateGeneration retained() {
-        StateGeneration seen = current;
-        while (!seen.retain()) {
+    private StateGeneration retainCurrent() {
+        StateGeneration candidate = current;
+        while (!candidate.retain()) {
             // It was replaced or closed between reading the field and counting ourselves in.
             Check.state(!closed, "the state is closed");
-            seen = current;
+            candidate = current;
         }
-        return seen;
+        return candidate;
     }
 
     private StateGeneration generation(CheckpointFiles snapshot) throws IOException {

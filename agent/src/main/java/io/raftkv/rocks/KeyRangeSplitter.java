@@ -20,23 +20,23 @@ final class KeyRangeSplitter {
      *
      * @return at most {@code count} ranges that follow each other and cover everything
      */
-    static List<KeyRange> of(List<LiveFileMetaData> files, int count) {
-        List<LiveFileMetaData> inOrder = files.stream()
+    static List<KeyRange> split(List<LiveFileMetaData> files, int count) {
+        List<LiveFileMetaData> sortedFiles = files.stream()
                 .filter(file -> Arrays.equals(file.columnFamilyName(), ColumnFamily.DATA.familyName()))
                 .sorted(Comparator.comparing(file -> Bytes.wrap(file.smallestKey())))
                 .toList();
-        long totalBytes = inOrder.stream().mapToLong(LiveFileMetaData::size).sum();
+        long totalBytes = sortedFiles.stream().mapToLong(LiveFileMetaData::size).sum();
         List<KeyRange> parts = new ArrayList<>();
         Bytes start = Bytes.EMPTY;
-        long passedBytes = 0;
-        for (LiveFileMetaData file : inOrder) {
+        long cumulativeBytes = 0;
+        for (LiveFileMetaData file : sortedFiles) {
             Bytes begin = Bytes.wrap(file.smallestKey());
-            boolean full = passedBytes * count >= totalBytes * (parts.size() + 1);
+            boolean full = cumulativeBytes * count >= totalBytes * (parts.size() + 1);
             if (full && begin.compareTo(start) > 0) {
                 parts.add(new KeyRange(start, begin));
                 start = begin;
             }
-            passedBytes += file.size();
+            cumulativeBytes += file.size();
         }
         parts.add(new KeyRange(start, null));
         return parts;

@@ -41,16 +41,17 @@ final class RocksDatabase implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    private final List<AutoCloseable> natives = new ArrayList<>();
+    private final List<AutoCloseable> nativeObjects = new ArrayList<>();
     private final Map<ColumnFamily, ColumnFamilyHandle> handles = new EnumMap<>(ColumnFamily.class);
     private final RocksDB rocks;
     private final boolean scansCached;
 
     private RocksDatabase(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
-        BloomFilter bloom = keep(new BloomFilter(BLOOM_BITS_PER_KEY));
-        Cache cache = keep(new LRUCache(options.blockCacheBytes(), DEFAULT_SHARDS, false, INDEXES_AND_FILTERS_SHARE));
-        ColumnFamilyOptions familyOptions = keep(familyOptions(options, cache, bloom));
-        DBOptions databaseOptions = keep(databaseOptions(options));
+        BloomFilter bloom = register(new BloomFilter(BLOOM_BITS_PER_KEY));
+        Cache cache =
+                register(new LRUCache(options.blockCacheBytes(), DEFAULT_SHARDS, false, INDEXES_AND_FILTERS_SHARE));
+        ColumnFamilyOptions familyOptions = register(familyOptions(options, cache, bloom));
+        DBOptions databaseOptions = register(databaseOptions(options));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (ColumnFamily family : ColumnFamily.values()) {
             descriptors.add(new ColumnFamilyDescriptor(family.familyName(), familyOptions));
@@ -90,8 +91,8 @@ final class RocksDatabase implements AutoCloseable {
     public void close() {
         handles.values().forEach(ColumnFamilyHandle::close);
         rocks.close();
-        for (int i = natives.size() - 1; i >= 0; i--) {
-            closeQuietly(natives.get(i));
+        for (int i = nativeObjects.size() - 1; i >= 0; i--) {
+            closeQuietly(nativeObjects.get(i));
         }
     }
 
@@ -141,8 +142,8 @@ final class RocksDatabase implements AutoCloseable {
                 .setStatsDumpPeriodSec(0);
     }
 
-    private <T extends AutoCloseable> T keep(T nativeObject) {
-        natives.add(nativeObject);
+    private <T extends AutoCloseable> T register(T nativeObject) {
+        nativeObjects.add(nativeObject);
         return nativeObject;
     }
 

@@ -24,11 +24,11 @@ import org.rocksdb.WriteOptions;
  */
 public final class RocksKeySpace implements KeySpace {
     // Reading a checkpoint needs hardly any memory.
-    private static final RocksOptions FOR_LOOKING =
+    private static final RocksOptions READ_ONLY_OPTIONS =
             RocksOptions.ofBudget(16 << 20).withoutCachedScans();
 
     private final RocksDatabase database;
-    private final RocksReadView reads;
+    private final RocksReadView latestView;
     private final TableCompaction compaction;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private volatile StateHeader header;
@@ -36,8 +36,8 @@ public final class RocksKeySpace implements KeySpace {
     private RocksKeySpace(RocksDatabase database) {
         this.database = database;
         this.compaction = new TableCompaction(database);
-        this.reads = new RocksReadView(database, null, () -> {});
-        this.header = reads.header();
+        this.latestView = new RocksReadView(database, null, () -> {});
+        this.header = latestView.header();
     }
 
     /**
@@ -55,7 +55,7 @@ public final class RocksKeySpace implements KeySpace {
      * @throws KeySpaceException if there is no whole key space in it
      */
     public static KeySpaceView openReadOnly(Path directory) {
-        RocksDatabase database = RocksDatabase.open(directory, FOR_LOOKING, true);
+        RocksDatabase database = RocksDatabase.open(directory, READ_ONLY_OPTIONS, true);
         try {
             return new RocksReadView(database, null, database::close);
         } catch (KeySpaceException e) {
@@ -65,8 +65,8 @@ public final class RocksKeySpace implements KeySpace {
     }
 
     @Override
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        return reads.get(space, key);
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return latestView.get(keyNamespace, key);
     }
 
     @Override
@@ -76,23 +76,23 @@ public final class RocksKeySpace implements KeySpace {
 
     @Override
     public Bytes local(String name) {
-        return reads.local(name);
+        return latestView.local(name);
     }
 
     @Override
-    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-        reads.scan(space, range, reverse, visitor);
+    public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+        latestView.scan(keyNamespace, range, reverse, visitor);
     }
 
     @Override
-    public List<KeyRange> parts(int count) {
-        return reads.parts(count);
+    public List<KeyRange> splitRanges(int count) {
+        return latestView.splitRanges(count);
     }
 
     @Override
-    public void commit(ChangeSet changes, StateHeader next) {
+    public void commit(ChangeSet changeSet, StateHeader next) {
         try (WriteBatch batch = new WriteBatch()) {
-            fill(batch, changes, next);
+            fill(batch, changeSet, next);
             database.rocks().write(writeOptions, batch);
         } catch (RocksDBException e) {
             throw new KeySpaceException("commit failed: " + e.getMessage(), e);
@@ -100,8 +100,8 @@ public final class RocksKeySpace implements KeySpace {
         header = next;
     }
 
-    private void fill(WriteBatch batch, ChangeSet changes, StateHeader next) throws RocksDBException {
-        for (var change : changes.entries()) {
+    private void fill(WriteBatch batch, ChangeSet changeSet, StateHeader next) throws RocksDBException {
+        for (var change : changeSet.entries()) {
             var family = database.handle(ColumnFamily.of(change.getKey().space()));
             byte[] key = change.getKey().key().unsafeArray();
             if (change.getValue() == null) {
@@ -111,7 +111,7 @@ public final class RocksKeySpace implements KeySpace {
             }
         }
         var meta = database.handle(ColumnFamily.META);
-        for (var local : changes.localEntries()) {
+        for (var local : changeSet.localEntries()) {
             batch.put(
                     meta,
                     StateEncoding.localKey(local.getKey()),
@@ -159,7 +159,7 @@ public final class RocksKeySpace implements KeySpace {
 
     @Override
     public void close() {
-        reads.close();
+        latestView.close();
         writeOptions.close();
         database.close();
     }

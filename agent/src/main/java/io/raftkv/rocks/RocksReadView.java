@@ -33,8 +33,8 @@ final class RocksReadView implements KeySpaceView {
     }
 
     @Override
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        byte[] bytes = get(ColumnFamily.of(space), key.unsafeArray());
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        byte[] bytes = get(ColumnFamily.of(keyNamespace), key.unsafeArray());
         return bytes == null ? null : StoredValue.decode(bytes);
     }
 
@@ -51,7 +51,7 @@ final class RocksReadView implements KeySpaceView {
     }
 
     @Override
-    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
+    public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
         // Limits inside RocksDB. Otherwise it would have to skip all deleted keys beyond the range before it can say
         // "no more".
         try (ReadOptions options = options();
@@ -63,7 +63,7 @@ final class RocksReadView implements KeySpaceView {
                 options.setIterateUpperBound(upper);
             }
             try (RocksIterator iterator =
-                    database.rocks().newIterator(database.handle(ColumnFamily.of(space)), options)) {
+                    database.rocks().newIterator(database.handle(ColumnFamily.of(keyNamespace)), options)) {
                 visit(iterator, reverse, visitor);
             }
         } catch (RocksDBException e) {
@@ -73,8 +73,8 @@ final class RocksReadView implements KeySpaceView {
 
     /** Of what lies in files at this moment, whatever the instant that is read. */
     @Override
-    public List<KeyRange> parts(int count) {
-        return KeyRangeSplitter.of(database.rocks().getLiveFilesMetaData(), count);
+    public List<KeyRange> splitRanges(int count) {
+        return KeyRangeSplitter.split(database.rocks().getLiveFilesMetaData(), count);
     }
 
     private static void visit(RocksIterator iterator, boolean reverse, ScanVisitor visitor) throws RocksDBException {

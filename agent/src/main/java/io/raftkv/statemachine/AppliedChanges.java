@@ -13,12 +13,12 @@ import java.util.List;
 public record AppliedChanges(long after, List<AppliedKeyChange> steps) {
 
     /** @param revision of the state between the two */
-    public AppliedChanges followedBy(AppliedChanges next, long revision) {
+    public AppliedChanges concat(AppliedChanges next, long revision) {
         if (next.after != revision) {
             return next;
         }
-        List<AppliedKeyChange> both = new ArrayList<>(steps);
-        both.addAll(next.steps);
-        return new AppliedChanges(after, both);
+        List<AppliedKeyChange> combined = new ArrayList<>(steps);
+        combined.addAll(next.steps);
+        return new AppliedChanges(after, combined);
     }
 }

@@ -28,7 +28,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private final ValueMetadataCache recent;
     private final StateHasher hasher;
     private final Consumer<KeyChange> listener;
-    private final ChangeSet changes = new ChangeSet();
+    private final ChangeSet changeSet = new ChangeSet();
 
     private AppliedChanges trail;
     private LogPosition position;
@@ -39,7 +39,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private long dataBytes;
     private StateHash hash;
     /** The counter before the command that is being applied. */
-    private long commandBegun;
+    private long commandStartRevision;
     /** The service clock; known from the first entry on that has a timed command. */
     private long clockMillis;
 
@@ -69,11 +69,11 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         // A leader whose clock lies behind its predecessor's must not take time back.
         stampMillis = Math.max(stampMillis, entry.group().stampMillis());
         if (entry.group().clock() != null) {
-            raiseClock(entry.group().clock());
+            advanceClock(entry.group().clock());
         }
         List<CommandResult> results = new ArrayList<>(entry.group().commands().size());
         for (Command command : entry.group().commands()) {
-            commandBegun = revision;
+            commandStartRevision = revision;
             results.add(command.accept(this));
         }
         return results;
@@ -84,7 +84,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     }
 
     ChangeSet changes() {
-        return changes;
+        return changeSet;
     }
 
     AppliedChanges trail() {
@@ -101,16 +101,16 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         for (Mutation mutation : write.mutations()) {
             if (mutation instanceof Mutation.Put put
                     && put.lifetime() instanceof ExpiryPolicy.Session session
-                    && !lives(session.id())) {
+                    && !isSessionActive(session.id())) {
                 return new CommandResult.SessionGone(session.id());
             }
         }
         List<Condition> conditions = write.conditions();
         for (int i = 0; i < conditions.size(); i++) {
             Condition condition = conditions.get(i);
-            ValueMetadata present = figures(write.space(), condition.key());
-            if (!holds(condition, present)) {
-                return new CommandResult.ConditionFailed(i, condition.key(), present == null ? 0 : present.revision());
+            ValueMetadata current = metadata(write.space(), condition.key());
+            if (!holds(condition, current)) {
+                return new CommandResult.ConditionFailed(i, condition.key(), current == null ? 0 : current.revision());
             }
         }
         List<MutationResult> results = new ArrayList<>(write.mutations().size());
@@ -124,7 +124,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     public CommandResult openEpoch(Command.OpenEpoch openEpoch) {
         if (openEpoch.epoch() > epoch) {
             epoch = openEpoch.epoch();
-            revision = openEpoch.revisionAfter(raised(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
+            revision = openEpoch.revisionAfter(revisionPlus(REVISIONS_LEFT_MIN) - REVISIONS_LEFT_MIN);
             trail = new AppliedChanges(revision, new ArrayList<>());
         }
         return new CommandResult.EpochOpened(epoch, revision);
@@ -132,7 +132,7 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
 
     @Override
     public CommandResult openSession(Command.OpenSession open) {
-        long id = raised(1);
+        long id = revisionPlus(1);
         putSession(id, new SessionRecord(open.ttlMillis(), open.name(), open.by(), Bytes.EMPTY));
         return new CommandResult.SessionOpened(id);
     }
@@ -144,9 +144,10 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
             return new CommandResult.SessionGone(end.id());
         }
         // From where the last step stopped: the store is slow to skip entries that were deleted.
-        KeyRange left = KeyExpiry.with(end.id()).entries().intersect(new KeyRange(session.endedAt(), null));
+        KeyRange remaining =
+                KeyExpiry.withSession(end.id()).indexRange().intersect(new KeyRange(session.endedAt(), null));
         int deleted = 0;
-        for (Bytes entry : firstEntries(left, Command.EndSession.KEYS_MAX + 1)) {
+        for (Bytes entry : firstEntries(remaining, Command.EndSession.KEYS_MAX + 1)) {
             if (deleted++ == Command.EndSession.KEYS_MAX) {
                 putSession(end.id(), new SessionRecord(session.ttlMillis(), session.name(), session.by(), entry));
                 return new CommandResult.SessionEnded(false);
@@ -160,30 +161,30 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     @Override
     public CommandResult expire(Command.Expire expire) {
         if (expire.keys().isEmpty()) {
-            revision = raised(1); // snapshots are made by this counter, and a log of ticks needs them too
+            revision = revisionPlus(1); // snapshots are made by this counter, and a log of ticks needs them too
         }
         int deleted = 0;
         for (Condition.RevisionIs due : expire.keys()) {
-            ValueMetadata present = figures(KeyNamespace.DATA, due.key());
-            if (holds(due, present) && present != null && isOver(present.end())) {
-                change(KeyNamespace.DATA, new Mutation.Delete(due.key()), present, ExpiryCause.EXPIRED);
+            ValueMetadata current = metadata(KeyNamespace.DATA, due.key());
+            if (holds(due, current) && current != null && isExpired(current.end())) {
+                change(KeyNamespace.DATA, new Mutation.Delete(due.key()), current, ExpiryCause.EXPIRED);
                 deleted++;
             }
         }
         return new CommandResult.Expired(deleted);
     }
 
-    private boolean isOver(KeyExpiry end) {
+    private boolean isExpired(KeyExpiry end) {
         return end != null && end.kind() == ExpiryKind.DEADLINE && end.number() <= clockMillis;
     }
 
-    private void raiseClock(ClockReading reading) {
+    private void advanceClock(ClockReading reading) {
         StoredValue stored = get(KeyNamespace.SYSTEM, ClockRecord.KEY);
         clockMillis = Math.max(ClockRecord.millis(stored), reading.term() == position.term() ? reading.millis() : 0);
-        derive(ClockRecord.KEY, stored, ClockRecord.of(clockMillis));
+        updateDerivedRecord(ClockRecord.KEY, stored, ClockRecord.of(clockMillis));
     }
 
-    private boolean lives(long id) {
+    private boolean isSessionActive(long id) {
         SessionRecord session = session(id);
         return session != null && !session.hasEnded();
     }
@@ -201,12 +202,12 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
     private SortedSet<Bytes> firstEntries(KeyRange index, int count) {
         SortedSet<Bytes> entries = new TreeSet<>();
         before.scan(KeyNamespace.SYSTEM, index, false, (entry, value) -> {
-            if (!changes.contains(KeyNamespace.SYSTEM, entry)) {
+            if (!changeSet.contains(KeyNamespace.SYSTEM, entry)) {
                 entries.add(entry);
             }
             return entries.size() < count;
         });
-        changes.forEach(KeyNamespace.SYSTEM, index, (entry, value) -> {
+        changeSet.forEach(KeyNamespace.SYSTEM, index, (entry, value) -> {
             if (value != null) {
                 entries.add(entry.key());
             }
@@ -214,111 +215,115 @@ final class ApplyBatch implements Command.Visitor<CommandResult> {
         return entries;
     }
 
-    private static boolean holds(Condition condition, ValueMetadata present) {
+    private static boolean holds(Condition condition, ValueMetadata current) {
         if (condition instanceof Condition.RevisionIs expected) {
-            return expected.revision() == (present == null ? 0 : present.revision());
+            return expected.revision() == (current == null ? 0 : current.revision());
         }
-        return present != null;
+        return current != null;
     }
 
     /** @param cause {@code null} if a client asked for it */
-    private MutationResult mutate(KeyNamespace space, Mutation mutation, ExpiryCause cause) {
-        return change(space, mutation, figures(space, mutation.key()), cause);
+    private MutationResult mutate(KeyNamespace keyNamespace, Mutation mutation, ExpiryCause cause) {
+        return change(keyNamespace, mutation, metadata(keyNamespace, mutation.key()), cause);
     }
 
-    private MutationResult change(KeyNamespace space, Mutation mutation, ValueMetadata present, ExpiryCause cause) {
+    private MutationResult change(
+            KeyNamespace keyNamespace, Mutation mutation, ValueMetadata current, ExpiryCause cause) {
         Bytes key = mutation.key();
-        if (present == null && !(mutation instanceof Mutation.Put)) {
+        if (current == null && !(mutation instanceof Mutation.Put)) {
             return new MutationResult(0, false);
         }
-        boolean first = revision == commandBegun;
-        revision = raised(1);
+        boolean first = revision == commandStartRevision;
+        revision = revisionPlus(1);
         StoredValue next = mutation instanceof Mutation.Put put
                 ? new StoredValue(revision, put.value(), end(put.lifetime()))
                 : null;
-        if (listener != KvStateMachine.UNHEARD) {
-            listener.accept(new KeyChange(position, stampMillis, revision, space, key, get(space, key), next, cause));
+        if (listener != KvStateMachine.NO_LISTENER) {
+            listener.accept(new KeyChange(
+                    position, stampMillis, revision, keyNamespace, key, get(keyNamespace, key), next, cause));
         }
-        if (space == KeyNamespace.DATA) {
-            long previous = present == null ? 0 : present.revision();
+        if (keyNamespace == KeyNamespace.DATA) {
+            long previous = current == null ? 0 : current.revision();
             trail.steps()
                     .add(new AppliedKeyChange(
                             revision, previous, first, key, next == null ? null : next.value(), cause));
         }
-        if (present != null) {
-            hash = hash.minus(present.hash());
-            count(space, -1, -present.bytes());
-            if (present.end() != null) {
-                derive(present.end().entry(key), new StoredValue(present.revision(), Bytes.EMPTY), null);
+        if (current != null) {
+            hash = hash.minus(current.hash());
+            count(keyNamespace, -1, -current.bytes());
+            if (current.end() != null) {
+                updateDerivedRecord(
+                        current.end().indexKey(key), new StoredValue(current.revision(), Bytes.EMPTY), null);
             }
         }
         if (next == null) {
-            changes.remove(space, key);
-            recent.remove(space, key);
+            changeSet.remove(keyNamespace, key);
+            recent.remove(keyNamespace, key);
             return new MutationResult(0, true);
         }
-        changes.put(space, key, next);
-        ValueMetadata written = remembered(space, key, next);
+        changeSet.put(keyNamespace, key, next);
+        ValueMetadata written = cacheMetadata(keyNamespace, key, next);
         hash = hash.plus(written.hash());
-        count(space, 1, written.bytes());
+        count(keyNamespace, 1, written.bytes());
         if (next.end() != null) {
-            derive(next.end().entry(key), null, new StoredValue(revision, Bytes.EMPTY));
+            updateDerivedRecord(next.end().indexKey(key), null, new StoredValue(revision, Bytes.EMPTY));
         }
-        return new MutationResult(revision, present != null);
+        return new MutationResult(revision, current != null);
     }
 
-    private KeyExpiry end(ExpiryPolicy lifetime) {
-        if (lifetime instanceof ExpiryPolicy.Ttl ttl) {
-            return KeyExpiry.at(clockMillis + ttl.millis());
+    private KeyExpiry end(ExpiryPolicy expiryPolicy) {
+        if (expiryPolicy instanceof ExpiryPolicy.Ttl ttl) {
+            return KeyExpiry.atDeadline(clockMillis + ttl.millis());
         }
-        return lifetime instanceof ExpiryPolicy.Session session ? KeyExpiry.with(session.id()) : null;
+        return expiryPolicy instanceof ExpiryPolicy.Session session ? KeyExpiry.withSession(session.id()) : null;
     }
 
     /** Changes a record that follows from other changes: it is part of the hash, but takes no revision of its own. */
-    private void derive(Bytes key, StoredValue present, StoredValue next) {
-        if (present != null) {
-            hash = hash.minus(hasher.of(KeyNamespace.SYSTEM, key, present));
+    private void updateDerivedRecord(Bytes key, StoredValue current, StoredValue next) {
+        if (current != null) {
+            hash = hash.minus(hasher.of(KeyNamespace.SYSTEM, key, current));
         }
         if (next == null) {
-            changes.remove(KeyNamespace.SYSTEM, key);
+            changeSet.remove(KeyNamespace.SYSTEM, key);
         } else {
-            changes.put(KeyNamespace.SYSTEM, key, next);
+            changeSet.put(KeyNamespace.SYSTEM, key, next);
             hash = hash.plus(hasher.of(KeyNamespace.SYSTEM, key, next));
         }
     }
 
-    private void count(KeyNamespace space, int keys, long bytes) {
-        if (space == KeyNamespace.DATA) {
+    private void count(KeyNamespace keyNamespace, int keys, long bytes) {
+        if (keyNamespace == KeyNamespace.DATA) {
             keyCount += keys;
             dataBytes += bytes;
         }
     }
 
     /** Of the present value, {@code null} when there is none. */
-    private ValueMetadata figures(KeyNamespace space, Bytes key) {
-        ValueMetadata known = recent.of(space, key);
-        if (known != null) {
-            return known;
+    private ValueMetadata metadata(KeyNamespace keyNamespace, Bytes key) {
+        ValueMetadata cached = recent.get(keyNamespace, key);
+        if (cached != null) {
+            return cached;
         }
-        StoredValue present = get(space, key);
-        return present == null ? null : remembered(space, key, present);
+        StoredValue current = get(keyNamespace, key);
+        return current == null ? null : cacheMetadata(keyNamespace, key, current);
     }
 
-    private ValueMetadata remembered(KeyNamespace space, Bytes key, StoredValue value) {
+    private ValueMetadata cacheMetadata(KeyNamespace keyNamespace, Bytes key, StoredValue value) {
         long bytes = key.length() + value.value().length();
-        ValueMetadata figures = new ValueMetadata(value.revision(), bytes, hasher.of(space, key, value), value.end());
-        recent.put(space, key, figures);
-        return figures;
+        ValueMetadata metadata =
+                new ValueMetadata(value.revision(), bytes, hasher.of(keyNamespace, key, value), value.end());
+        recent.put(keyNamespace, key, metadata);
+        return metadata;
     }
 
-    private StoredValue get(KeyNamespace space, Bytes key) {
-        return changes.contains(space, key) ? changes.get(space, key) : before.get(space, key);
+    private StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return changeSet.contains(keyNamespace, key) ? changeSet.get(keyNamespace, key) : before.get(keyNamespace, key);
     }
 
-    private long raised(long by) {
-        if (revision > Long.MAX_VALUE - by) {
+    private long revisionPlus(long increment) {
+        if (revision > Long.MAX_VALUE - increment) {
             throw new InvariantViolation("the revision counter is exhausted: " + revision);
         }
-        return revision + by;
+        return revision + increment;
     }
 }

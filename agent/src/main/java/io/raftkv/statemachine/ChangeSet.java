@@ -17,21 +17,21 @@ public final class ChangeSet {
     private final SortedMap<SpaceKey, StoredValue> byKey = new TreeMap<>();
     private final SortedMap<String, Bytes> local = new TreeMap<>();
 
-    public boolean contains(KeyNamespace space, Bytes key) {
-        return byKey.containsKey(new SpaceKey(space, key));
+    public boolean contains(KeyNamespace keyNamespace, Bytes key) {
+        return byKey.containsKey(new SpaceKey(keyNamespace, key));
     }
 
     /** The pending value, {@code null} when removed; ask {@link #contains} first. */
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        return byKey.get(new SpaceKey(space, key));
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return byKey.get(new SpaceKey(keyNamespace, key));
     }
 
-    public void put(KeyNamespace space, Bytes key, StoredValue value) {
-        byKey.put(new SpaceKey(space, key), value);
+    public void put(KeyNamespace keyNamespace, Bytes key, StoredValue value) {
+        byKey.put(new SpaceKey(keyNamespace, key), value);
     }
 
-    public void remove(KeyNamespace space, Bytes key) {
-        byKey.put(new SpaceKey(space, key), null);
+    public void remove(KeyNamespace keyNamespace, Bytes key) {
+        byKey.put(new SpaceKey(keyNamespace, key), null);
     }
 
     /**
@@ -51,8 +51,8 @@ public final class ChangeSet {
     }
 
     /** As {@link #forEach}, for a range that has an end. */
-    void forEach(KeyNamespace space, KeyRange range, BiConsumer<SpaceKey, StoredValue> visitor) {
-        byKey.subMap(new SpaceKey(space, range.start()), new SpaceKey(space, range.end()))
+    void forEach(KeyNamespace keyNamespace, KeyRange range, BiConsumer<SpaceKey, StoredValue> visitor) {
+        byKey.subMap(new SpaceKey(keyNamespace, range.start()), new SpaceKey(keyNamespace, range.end()))
                 .forEach(visitor);
     }
 

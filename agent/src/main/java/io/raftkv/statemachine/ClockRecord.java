@@ -13,7 +13,7 @@ public final class ClockRecord {
 
     private ClockRecord() {}
 
-    public static boolean isIn(KeySpaceReader state) {
+    public static boolean existsIn(KeySpaceReader state) {
         return state.get(KeyNamespace.SYSTEM, KEY) != null;
     }
 

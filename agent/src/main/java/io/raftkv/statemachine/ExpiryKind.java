@@ -23,13 +23,13 @@ public enum ExpiryKind {
     }
 
     /** The end that an entry of this index stands for. */
-    public KeyExpiry endOf(Bytes entry) {
-        return new KeyExpiry(this, ByteBuffer.wrap(entry.unsafeArray()).getLong(prefix.length()));
+    public KeyExpiry expiryOf(Bytes indexKey) {
+        return new KeyExpiry(this, ByteBuffer.wrap(indexKey.unsafeArray()).getLong(prefix.length()));
     }
 
     /** The key that an entry of this index stands for. */
-    public Bytes keyOf(Bytes entry) {
-        return Bytes.wrap(Arrays.copyOfRange(entry.unsafeArray(), prefix.length() + Long.BYTES, entry.length()));
+    public Bytes keyOf(Bytes indexKey) {
+        return Bytes.wrap(Arrays.copyOfRange(indexKey.unsafeArray(), prefix.length() + Long.BYTES, indexKey.length()));
     }
 
     byte code() {

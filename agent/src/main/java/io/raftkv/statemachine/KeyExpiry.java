@@ -12,16 +12,16 @@ import java.nio.charset.StandardCharsets;
  */
 public record KeyExpiry(ExpiryKind kind, long number) {
 
-    public static KeyExpiry at(long deadlineMillis) {
+    public static KeyExpiry atDeadline(long deadlineMillis) {
         return new KeyExpiry(ExpiryKind.DEADLINE, deadlineMillis);
     }
 
-    public static KeyExpiry with(long session) {
+    public static KeyExpiry withSession(long session) {
         return new KeyExpiry(ExpiryKind.SESSION, session);
     }
 
     /** The entry in the index of a key with this end. */
-    public Bytes entry(Bytes key) {
+    public Bytes indexKey(Bytes key) {
         return Bytes.wrap(ByteBuffer.allocate(kind.prefix.length() + Long.BYTES + key.length())
                 .put(kind.prefix.getBytes(StandardCharsets.US_ASCII))
                 .putLong(number)
@@ -30,7 +30,7 @@ public record KeyExpiry(ExpiryKind kind, long number) {
     }
 
     /** The entries of all keys with this end. */
-    public KeyRange entries() {
-        return KeyRange.prefix(entry(Bytes.EMPTY));
+    public KeyRange indexRange() {
+        return KeyRange.prefix(indexKey(Bytes.EMPTY));
     }
 }

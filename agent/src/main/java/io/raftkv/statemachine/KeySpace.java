@@ -8,7 +8,7 @@ public interface KeySpace extends KeySpaceReader, AutoCloseable {
      * Commits changes and header atomically: a reader, a view or a checkpoint sees all of them or none. Not forced to
      * disk: the log is what makes them durable.
      */
-    void commit(ChangeSet changes, StateHeader header);
+    void commit(ChangeSet changeSet, StateHeader header);
 
     /** A consistent view of this instant. */
     KeySpaceView view();

@@ -11,7 +11,7 @@ public interface KeySpaceReader {
      * @return the value, or {@code null} when the key is absent
      * @throws KeySpaceException if the storage under it failed
      */
-    StoredValue get(KeyNamespace space, Bytes key);
+    StoredValue get(KeyNamespace keyNamespace, Bytes key);
 
     /** The header of the state that this reader sees. */
     StateHeader header();
@@ -20,14 +20,14 @@ public interface KeySpaceReader {
     Bytes local(String name);
 
     /** Visits keys of a range in order (descending when {@code reverse}) until the visitor says stop. */
-    void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor);
+    void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor);
 
     /**
      * Ranges of about the same size that cover all keys, for several threads to read side by side.
      *
      * @param count how many at most
      */
-    default List<KeyRange> parts(int count) {
+    default List<KeyRange> splitRanges(int count) {
         return List.of(KeyRange.ALL);
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** Applies committed entries to a key space, in order, on one thread. */
 public final class KvStateMachine {
     /** An agent that serves has no use for the values that were replaced, so none are read for it. */
-    static final Consumer<KeyChange> UNHEARD = change -> {};
+    static final Consumer<KeyChange> NO_LISTENER = change -> {};
 
     private final KeySpace keySpace;
     private final Consumer<KeyChange> listener;
@@ -22,10 +22,10 @@ public final class KvStateMachine {
     private final ValueMetadataCache recent =
             new ValueMetadataCache(Runtime.getRuntime().maxMemory());
     /** The state that {@link #recent} knows; {@code null} while it changes. */
-    private StateHash known;
+    private StateHash cachedStateHash;
 
     public KvStateMachine(KeySpace keySpace) {
-        this(keySpace, UNHEARD);
+        this(keySpace, NO_LISTENER);
     }
 
     /** @param listener hears every change to a key in order, also one that the next command undoes */
@@ -49,21 +49,21 @@ public final class KvStateMachine {
      */
     public ApplyResult apply(List<CommittedEntry> entries) {
         StateHeader before = keySpace.header();
-        if (!before.hash().equals(known)) {
+        if (!before.hash().equals(cachedStateHash)) {
             recent.clear(); // a snapshot took the place of the state
         }
-        known = null;
-        ApplyBatch transition = new ApplyBatch(keySpace, before, recent, hasher, listener);
+        cachedStateHash = null;
+        ApplyBatch applyBatch = new ApplyBatch(keySpace, before, recent, hasher, listener);
         List<List<CommandResult>> results = new ArrayList<>(entries.size());
         for (CommittedEntry entry : entries) {
-            results.add(isApplied(entry.position(), transition.position()) ? List.of() : transition.apply(entry));
+            results.add(isApplied(entry.position(), applyBatch.position()) ? List.of() : applyBatch.apply(entry));
         }
-        StateHeader after = transition.header();
+        StateHeader after = applyBatch.header();
         if (!after.applied().equals(before.applied())) {
-            keySpace.commit(transition.changes(), after);
+            keySpace.commit(applyBatch.changes(), after);
         }
-        known = after.hash();
-        return new ApplyResult(results, transition.changes(), transition.trail(), after);
+        cachedStateHash = after.hash();
+        return new ApplyResult(results, applyBatch.changes(), applyBatch.trail(), after);
     }
 
     /** Moves the applied position over an entry that carries no command. */
@@ -72,9 +72,9 @@ public final class KvStateMachine {
         if (isApplied(position, header.applied())) {
             return header;
         }
-        StateHeader moved = header.withApplied(position);
-        keySpace.commit(new ChangeSet(), moved);
-        return moved;
+        StateHeader advanced = header.withApplied(position);
+        keySpace.commit(new ChangeSet(), advanced);
+        return advanced;
     }
 
     /**
@@ -83,9 +83,9 @@ public final class KvStateMachine {
      * @param name of lower-case letters, digits, dots and dashes
      */
     public void putLocal(String name, Bytes value) {
-        ChangeSet changes = new ChangeSet();
-        changes.putLocal(name, value);
-        keySpace.commit(changes, keySpace.header());
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.putLocal(name, value);
+        keySpace.commit(changeSet, keySpace.header());
     }
 
     public KeySpace keySpace() {

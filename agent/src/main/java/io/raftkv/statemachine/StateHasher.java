@@ -15,16 +15,18 @@ final class StateHasher {
     /** A key and a usual value; what goes in at once costs one call, and the digest works in larger bites. */
     private static final int INPUT_BYTES = 8 << 10;
 
-    private final MessageDigest digest = Sha256.start();
+    private final MessageDigest digest = Sha256.newDigest();
     private ByteBuffer input = ByteBuffer.allocate(INPUT_BYTES);
 
-    public StateHash of(KeyNamespace space, Bytes key, StoredValue value) {
-        int before = 1 + Integer.BYTES + key.length() + value.headBytes();
-        if (before > input.capacity()) {
-            input = ByteBuffer.allocate(before);
+    public StateHash of(KeyNamespace keyNamespace, Bytes key, StoredValue value) {
+        int prefixBytes = 1 + Integer.BYTES + key.length() + value.headerBytes();
+        if (prefixBytes > input.capacity()) {
+            input = ByteBuffer.allocate(prefixBytes);
         }
-        value.putHead(
-                input.clear().put((byte) space.code()).putInt(key.length()).put(key.unsafeArray()));
+        value.putHeader(input.clear()
+                .put((byte) keyNamespace.code())
+                .putInt(key.length())
+                .put(key.unsafeArray()));
         byte[] content = value.value().unsafeArray();
         if (content.length <= input.remaining()) {
             input.put(content);

@@ -14,10 +14,10 @@ import io.raftkv.command.StateHeader;
  * @param hash of both spaces
  */
 public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
-    public static final StateTotals NOTHING = new StateTotals(0, 0, StateHash.EMPTY);
+    public static final StateTotals EMPTY = new StateTotals(0, 0, StateHash.EMPTY);
 
     /** Parts end where files end, so they are uneven: many small ones keep all processors busy to the end. */
-    private static final int PARTS_PER_PROCESSOR = 8;
+    private static final int RANGES_PER_CPU = 8;
 
     /**
      * Of all keys, on all processors.
@@ -25,19 +25,19 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
      * @param reader one instant: a view, or a key space that nobody writes to
      */
     public static StateTotals of(KeySpaceReader reader) {
-        int parts = PARTS_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
-        return reader.parts(parts).parallelStream()
+        int parts = RANGES_PER_CPU * Runtime.getRuntime().availableProcessors();
+        return reader.splitRanges(parts).parallelStream()
                 .map(part -> of(reader, part))
-                .reduce(NOTHING, StateTotals::plus);
+                .reduce(EMPTY, StateTotals::plus);
     }
 
     /** Of a part of the keys, in both spaces; those of parts that cover everything add up to the whole. */
     public static StateTotals of(KeySpaceReader reader, KeyRange range) {
-        Accumulator count = new Accumulator();
-        for (KeyNamespace space : KeyNamespace.values()) {
-            reader.scan(space, range, false, (key, value) -> count.add(space, key, value));
+        Accumulator accumulator = new Accumulator();
+        for (KeyNamespace keyNamespace : KeyNamespace.values()) {
+            reader.scan(keyNamespace, range, false, (key, value) -> accumulator.add(keyNamespace, key, value));
         }
-        return new StateTotals(count.keys, count.bytes, count.hash);
+        return new StateTotals(accumulator.keys, accumulator.bytes, accumulator.hash);
     }
 
     public StateTotals plus(StateTotals other) {
@@ -55,9 +55,9 @@ public record StateTotals(long keyCount, long dataBytes, StateHash hash) {
         private long bytes;
         private StateHash hash = StateHash.EMPTY;
 
-        boolean add(KeyNamespace space, Bytes key, StoredValue value) {
-            hash = hash.plus(hasher.of(space, key, value));
-            if (space == KeyNamespace.DATA) {
+        boolean add(KeyNamespace keyNamespace, Bytes key, StoredValue value) {
+            hash = hash.plus(hasher.of(keyNamespace, key, value));
+            if (keyNamespace == KeyNamespace.DATA) {
                 keys++;
                 bytes += key.length() + value.value().length();
             }

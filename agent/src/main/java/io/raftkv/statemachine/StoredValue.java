@@ -11,9 +11,9 @@ import java.util.Arrays;
  */
 public record StoredValue(long revision, Bytes value, KeyExpiry end) {
     /** The top bit of the revision says that an end follows. So other values are stored and hashed as in version 1. */
-    private static final long HAS_END = Long.MIN_VALUE;
+    private static final long HAS_EXPIRY = Long.MIN_VALUE;
 
-    private static final int END_BYTES = 1 + Long.BYTES;
+    private static final int EXPIRY_BYTES = 1 + Long.BYTES;
 
     public StoredValue(long revision, Bytes value) {
         this(revision, value, null);
@@ -21,33 +21,33 @@ public record StoredValue(long revision, Bytes value, KeyExpiry end) {
 
     /** As {@code agent/docs/formats/state.md} describes it. */
     public byte[] encode() {
-        return putHead(ByteBuffer.allocate(headBytes() + value.length()))
+        return putHeader(ByteBuffer.allocate(headerBytes() + value.length()))
                 .put(value.unsafeArray())
                 .array();
     }
 
     /** @throws KeySpaceException if the bytes are too short for what comes before the value */
     public static StoredValue decode(byte[] bytes) {
-        boolean hasEnd = bytes.length > 0 && bytes[0] < 0;
-        int headBytes = Long.BYTES + (hasEnd ? END_BYTES : 0);
-        if (bytes.length < headBytes) {
+        boolean hasExpiry = bytes.length > 0 && bytes[0] < 0;
+        int headerBytes = Long.BYTES + (hasExpiry ? EXPIRY_BYTES : 0);
+        if (bytes.length < headerBytes) {
             throw new KeySpaceException("a stored value of " + bytes.length + " bytes has no revision", null);
         }
-        ByteBuffer head = ByteBuffer.wrap(bytes);
+        ByteBuffer header = ByteBuffer.wrap(bytes);
         return new StoredValue(
-                head.getLong() & ~HAS_END,
-                Bytes.wrap(Arrays.copyOfRange(bytes, headBytes, bytes.length)),
-                hasEnd ? new KeyExpiry(ExpiryKind.ofCode(head.get()), head.getLong()) : null);
+                header.getLong() & ~HAS_EXPIRY,
+                Bytes.wrap(Arrays.copyOfRange(bytes, headerBytes, bytes.length)),
+                hasExpiry ? new KeyExpiry(ExpiryKind.ofCode(header.get()), header.getLong()) : null);
     }
 
     /** Of what comes before the value. */
-    int headBytes() {
-        return Long.BYTES + (end == null ? 0 : END_BYTES);
+    int headerBytes() {
+        return Long.BYTES + (end == null ? 0 : EXPIRY_BYTES);
     }
 
-    ByteBuffer putHead(ByteBuffer target) {
+    ByteBuffer putHeader(ByteBuffer target) {
         return end == null
                 ? target.putLong(revision)
-                : target.putLong(revision | HAS_END).put(end.kind().code()).putLong(end.number());
+                : target.putLong(revision | HAS_EXPIRY).put(end.kind().code()).putLong(end.number());
     }
 }

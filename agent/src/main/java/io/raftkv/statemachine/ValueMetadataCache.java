@@ -15,98 +15,106 @@ final class ValueMetadataCache {
     /** Longer keys are not kept, so that the number of keys limits the memory. */
     static final int KEY_BYTES_MAX = 64;
     /** A place and its key take up to 140 bytes: at most a fifteenth of the heap. */
-    private static final long HEAP_BYTES_PER_PLACE = 2048;
+    private static final long HEAP_BYTES_PER_SLOT = 2048;
 
-    private static final int PLACES_MIN = 1 << 10;
-    private static final int PLACES_MAX = 1 << 20;
+    private static final int SLOTS_MIN = 1 << 10;
+    private static final int SLOTS_MAX = 1 << 20;
     /** Places side by side in which a key may stand. */
-    private static final int CHOICES = 4;
+    private static final int WAYS = 4;
     /** Per place: revision, bytes, and both halves of the hash. */
-    private static final int LONGS = 4;
+    private static final int LONGS_PER_SLOT = 4;
 
-    private final int placesMax;
-    private Bytes[] keys = new Bytes[PLACES_MIN];
-    private long[] figures = new long[PLACES_MIN * LONGS];
-    private int displaced;
+    private final int slotsMax;
+    private Bytes[] keys = new Bytes[SLOTS_MIN];
+    private long[] metadata = new long[SLOTS_MIN * LONGS_PER_SLOT];
+    private int evictions;
 
     ValueMetadataCache(long heapBytes) {
-        placesMax =
-                (int) Math.max(PLACES_MIN, Long.highestOneBit(Math.min(PLACES_MAX, heapBytes / HEAP_BYTES_PER_PLACE)));
+        slotsMax = (int) Math.max(SLOTS_MIN, Long.highestOneBit(Math.min(SLOTS_MAX, heapBytes / HEAP_BYTES_PER_SLOT)));
     }
 
     /** @return {@code null} if nothing is known here; the store may have a value */
-    ValueMetadata of(KeyNamespace space, Bytes key) {
-        int place = space == KeyNamespace.DATA ? find(key) : -1;
-        if (place < 0) {
+    ValueMetadata get(KeyNamespace keyNamespace, Bytes key) {
+        int slot = keyNamespace == KeyNamespace.DATA ? find(key) : -1;
+        if (slot < 0) {
             return null;
         }
-        int at = place * LONGS;
-        return new ValueMetadata(figures[at], figures[at + 1], new StateHash(figures[at + 2], figures[at + 3]), null);
+        int offset = slot * LONGS_PER_SLOT;
+        return new ValueMetadata(
+                metadata[offset],
+                metadata[offset + 1],
+                new StateHash(metadata[offset + 2], metadata[offset + 3]),
+                null);
     }
 
-    void put(KeyNamespace space, Bytes key, ValueMetadata value) {
-        if (space != KeyNamespace.DATA || key.length() > KEY_BYTES_MAX) {
+    void put(KeyNamespace keyNamespace, Bytes key, ValueMetadata value) {
+        if (keyNamespace != KeyNamespace.DATA || key.length() > KEY_BYTES_MAX) {
             return;
         }
         if (value.end() != null) {
-            remove(space, key);
+            remove(keyNamespace, key);
             return;
         }
-        int place = find(key);
-        if (place < 0) {
-            place = makeRoom(key);
+        int slot = find(key);
+        if (slot < 0) {
+            slot = allocateSlot(key);
         }
-        int at = place * LONGS;
-        figures[at] = value.revision();
-        figures[at + 1] = value.bytes();
-        figures[at + 2] = value.hash().high();
-        figures[at + 3] = value.hash().low();
+        int offset = slot * LONGS_PER_SLOT;
+        metadata[offset] = value.revision();
+        metadata[offset + 1] = value.bytes();
+        metadata[offset + 2] = value.hash().high();
+        metadata[offset + 3] = value.hash().low();
     }
 
-    void remove(KeyNamespace space, Bytes key) {
-        int place = space == KeyNamespace.DATA ? find(key) : -1;
-        if (place >= 0) {
-            keys[place] = null;
+    void remove(KeyNamespace keyNamespace, Bytes key) {
+        int slot = keyNamespace == KeyNamespace.DATA ? find(key) : -1;
+        if (slot >= 0) {
+            keys[slot] = null;
         }
     }
 
     void clear() {
-        keys = new Bytes[PLACES_MIN];
-        figures = new long[PLACES_MIN * LONGS];
-        displaced = 0;
+        keys = new Bytes[SLOTS_MIN];
+        metadata = new long[SLOTS_MIN * LONGS_PER_SLOT];
+        evictions = 0;
     }
 
     private int find(Bytes key) {
-        int first = firstPlace(key);
-        for (int place = first; place < first + CHOICES; place++) {
-            if (key.equals(keys[place])) {
-                return place;
+        int first = firstSlot(key);
+        for (int slot = first; slot < first + WAYS; slot++) {
+            if (key.equals(keys[slot])) {
+                return slot;
             }
         }
         return -1;
     }
 
-    private int firstPlace(Bytes key) {
+    private int firstSlot(Bytes key) {
         int mixed = key.hashCode() * 0x9E3779B9;
-        return (mixed ^ mixed >>> 15) & keys.length - CHOICES;
+        return (mixed ^ mixed >>> 15) & keys.length - WAYS;
     }
 
     /** The newest key stands first. */
-    private int makeRoom(Bytes key) {
-        int first = firstPlace(key);
+    private int allocateSlot(Bytes key) {
+        int first = firstSlot(key);
         int free = first;
-        while (free < first + CHOICES && keys[free] != null) {
+        while (free < first + WAYS && keys[free] != null) {
             free++;
         }
-        if (free == first + CHOICES) {
-            if (++displaced > keys.length / 8 && keys.length < placesMax) {
+        if (free == first + WAYS) {
+            if (++evictions > keys.length / 8 && keys.length < slotsMax) {
                 grow();
-                return makeRoom(key);
+                return allocateSlot(key);
             }
             free--;
         }
         System.arraycopy(keys, first, keys, first + 1, free - first);
-        System.arraycopy(figures, first * LONGS, figures, (first + 1) * LONGS, (free - first) * LONGS);
+        System.arraycopy(
+                metadata,
+                first * LONGS_PER_SLOT,
+                metadata,
+                (first + 1) * LONGS_PER_SLOT,
+                (free - first) * LONGS_PER_SLOT);
         keys[first] = key;
         return first;
     }
@@ -114,14 +122,14 @@ final class ValueMetadataCache {
     /** Keys that shared their places now have as many or twice as many, so nothing is displaced here. */
     private void grow() {
         Bytes[] oldKeys = keys;
-        long[] oldFigures = figures;
+        long[] oldMetadata = metadata;
         keys = new Bytes[oldKeys.length * 2];
-        figures = new long[oldFigures.length * 2];
-        displaced = 0;
+        metadata = new long[oldMetadata.length * 2];
+        evictions = 0;
         for (int i = oldKeys.length - 1; i >= 0; i--) {
             if (oldKeys[i] != null) {
-                int place = makeRoom(oldKeys[i]);
-                System.arraycopy(oldFigures, i * LONGS, figures, place * LONGS, LONGS);
+                int slot = allocateSlot(oldKeys[i]);
+                System.arraycopy(oldMetadata, i * LONGS_PER_SLOT, metadata, slot * LONGS_PER_SLOT, LONGS_PER_SLOT);
             }
         }
     }

@@ -43,19 +43,19 @@ final class ExitCodeTest {
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void shouldMapEveryErrorOfTheAgent(ErrorCode code) {
+    void shouldMapEveryAgentError(ErrorCode code) {
         assertThat(ExitCode.of(code).value()).isEqualTo(TABLE.get(code));
     }
 
     @Test
-    void shouldKeepTheDocumentedNumbers() {
+    void shouldKeepDocumentedExitCodes() {
         assertThat(ExitCode.values())
                 .extracting(ExitCode::value)
                 .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 130);
     }
 
     @Test
-    void shouldKeepTheDocumentedNumbersOfTheAgent() {
+    void shouldKeepDocumentedAgentExitCodes() {
         assertThat(AgentExitCode.values())
                 .extracting(AgentExitCode::value)
                 .containsExactly(0, 1, 2, 4, 6, 9, 10, 11, 12, 13, 14, 70, 75, 129, 130, 137, 143);

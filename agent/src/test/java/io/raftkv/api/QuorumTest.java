@@ -9,10 +9,10 @@ final class QuorumTest {
     private static final int VOTERS_MAX = 7;
 
     @Test
-    void shouldNeverLetTwoHalvesDecide() {
+    void shouldNeverAllowTwoDisjointQuorums() {
         for (int voters = 1; voters <= VOTERS_MAX; voters++) {
             Quorum quorum = new Quorum(voters);
-            assertThat(quorum.tolerates()).isEqualTo((voters - 1) / 2);
+            assertThat(quorum.faultTolerance()).isEqualTo((voters - 1) / 2);
             for (int counting = 0; counting <= voters; counting++) {
                 assertThat(quorum.isReachedBy(counting))
                         .as("%s of %s", counting, voters)
@@ -22,20 +22,20 @@ final class QuorumTest {
                         .isTrue();
             }
         }
-        assertThat(new Quorum(0).tolerates()).isZero();
+        assertThat(new Quorum(0).faultTolerance()).isZero();
         assertThat(new Quorum(0).isReachedBy(0)).as("nobody decides").isFalse();
     }
 
     @Test
-    void shouldSayWhatIsWrongWithAnEvenNumberOfVoters() {
-        assertThat(new Quorum(2).evenWarning())
+    void shouldWarnAboutEvenNumberOfVoters() {
+        assertThat(new Quorum(2).evenCountWarning())
                 .hasValue("2 voters tolerate no failure: quorum requires both; add a third");
-        assertThat(new Quorum(4).evenWarning())
+        assertThat(new Quorum(4).evenCountWarning())
                 .hasValue("4 voters tolerate 1 failure, no more than 3 would: add or remove one");
-        assertThat(new Quorum(6).evenWarning())
+        assertThat(new Quorum(6).evenCountWarning())
                 .hasValue("6 voters tolerate 2 failures, no more than 5 would: add or remove one");
         for (int odd : new int[] {0, 1, 3, 5}) {
-            assertThat(new Quorum(odd).evenWarning()).isEmpty();
+            assertThat(new Quorum(odd).evenCountWarning()).isEmpty();
         }
     }
 }

@@ -23,18 +23,18 @@ final class ArchitectureTest {
             new ClassFileImporter().importPaths("core/target/classes", "target/classes");
 
     @Test
-    void shouldKeepTheArrowsBetweenPackages() {
+    void shouldUseOnlyAllowedPackageDependencies() {
         classes().should(PackageDependencies.areKept()).check(AGENT);
     }
 
     /** Includes subpackages, which the table of allowed dependencies does not distinguish. */
     @Test
-    void shouldHaveNoCirclesBetweenPackages() {
+    void shouldHaveNoPackageCycles() {
         slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(AGENT);
     }
 
     @Test
-    void shouldKnowTheRaftEngineInOnePackageOnly() {
+    void shouldConfineRaftEngineToOnePackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.raftkv.raft.jraft..")
@@ -46,7 +46,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void shouldKnowRocksDbInOnePackageOnly() {
+    void shouldConfineRocksDbToOnePackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.raftkv.rocks..")
@@ -57,7 +57,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void shouldKnowJettyServerInHttpOnly() {
+    void shouldConfineJettyServerToHttpPackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.raftkv.http..")

@@ -23,7 +23,7 @@ final class CodeStyleTest {
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
 
     @Test
-    void shouldNameEveryClassByWhatItIs() throws IOException {
+    void shouldHaveNoGenericClassNames() throws IOException {
         assertThat(sources()
                         .filter(file -> MISSING_NOUN.matcher(file.toString()).matches()))
                 .isEmpty();
@@ -35,7 +35,7 @@ final class CodeStyleTest {
     }
 
     @Test
-    void shouldKeepEveryPackageSmallEnoughToOverlook() throws IOException {
+    void shouldLimitFilesPerPackage() throws IOException {
         Map<Path, Long> files = sources()
                 .filter(file -> file.toString().contains("/src/main/java/"))
                 .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
@@ -44,7 +44,7 @@ final class CodeStyleTest {
     }
 
     @Test
-    void shouldLeaveNothingUnfinished() throws IOException {
+    void shouldHaveNoTodoMarkers() throws IOException {
         assertThat(sources()
                         .filter(file -> lines(file).stream()
                                 .anyMatch(line -> UNFINISHED.matcher(line).find())))
@@ -52,7 +52,7 @@ final class CodeStyleTest {
     }
 
     @Test
-    void shouldExplainEveryPackage() throws IOException {
+    void shouldDocumentEveryPackage() throws IOException {
         List<Path> packages = sources()
                 .filter(file -> file.toString().contains("/src/main/java/"))
                 .map(Path::getParent)

@@ -113,7 +113,7 @@ final class DocumentLinksTest {
     }
 
     @Test
-    void shouldLeadFromTheFirstPageToEveryOther() {
+    void shouldReachEveryPageFromTheFirstPage() {
         Set<Path> reached = new HashSet<>(Set.of(FIRST_PAGE));
         Deque<Path> unread = new ArrayDeque<>(reached);
         while (!unread.isEmpty()) {

@@ -20,12 +20,12 @@ class ReadingPathsTest {
     private static final Pattern FILE = Pattern.compile("`([A-Z]\\w+)`");
 
     @Test
-    void shouldFollowAWriteThroughFewFiles() throws IOException {
+    void shouldKeepDocumentedWritePathShort() throws IOException {
         assertThat(files("## The path of a write")).hasSizeBetween(20, FILES_OF_A_WRITE_MAX);
     }
 
     @Test
-    void shouldFollowABackupThroughFewFiles() throws IOException {
+    void shouldKeepDocumentedBackupPathShort() throws IOException {
         assertThat(files("## The path of a backup")).hasSizeBetween(15, FILES_OF_A_BACKUP_MAX);
     }
 

@@ -25,7 +25,7 @@ final class AuditFilesTest {
     private Path directory;
 
     @Test
-    void shouldGiveBackTheNewestLineFirstOverAllFiles() throws IOException {
+    void shouldReadNewestLineFirstAcrossFiles() throws IOException {
         AuditFiles files = new AuditFiles(directory.resolve("audit"), 10 * LINE_BYTES, 100);
         append(files, 1, 95);
 
@@ -34,7 +34,7 @@ final class AuditFilesTest {
     }
 
     @Test
-    void shouldReadLinesThatReachOverABlock() throws IOException {
+    void shouldReadLinesThatSpanBlocks() throws IOException {
         AuditFiles files = new AuditFiles(directory, 1 << 30, 2);
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -59,7 +59,7 @@ final class AuditFilesTest {
     }
 
     @Test
-    void shouldRemoveWhatIsTooManyWhenLessIsToBeKept() throws IOException {
+    void shouldDeleteExcessFilesWhenRetentionIsLowered() throws IOException {
         append(new AuditFiles(directory, 10 * LINE_BYTES, 8), 1, 80);
         AuditFiles fewer = new AuditFiles(directory, 10 * LINE_BYTES, 2);
         append(fewer, 81, 81);
@@ -69,7 +69,7 @@ final class AuditFilesTest {
     }
 
     @Test
-    void shouldLoseOnlyTheLineThatWasCutOff() throws IOException {
+    void shouldLoseOnlyTheTruncatedLine() throws IOException {
         AuditFiles files = new AuditFiles(directory, 1000, 2);
         files.append("first");
         Files.writeString(directory.resolve("audit.log"), "cut o", StandardOpenOption.APPEND);
@@ -80,7 +80,7 @@ final class AuditFilesTest {
     }
 
     @Test
-    void shouldStopReadingWhenThatIsEnough() throws IOException {
+    void shouldStopReadingWhenCallbackReturnsFalse() throws IOException {
         AuditFiles files = new AuditFiles(directory, 1000, 2);
         append(files, 1, 50);
         List<String> seen = new ArrayList<>();
@@ -92,7 +92,7 @@ final class AuditFilesTest {
     }
 
     @Test
-    void shouldSayThatALineWasNotWritten() throws IOException {
+    void shouldThrowWhenAppendFails() throws IOException {
         AuditFiles files = new AuditFiles(directory, 1000, 2);
         Files.createDirectories(directory.resolve("audit.log"));
         assertThatThrownBy(() -> files.append("x")).isInstanceOf(IOException.class);
@@ -100,7 +100,7 @@ final class AuditFilesTest {
 
     /** A writer that was stopped while it rotates must not stop the others. */
     @Test
-    void shouldGoOnWritingWhileSomebodyElseHoldsTheLockOfTheRotation() throws IOException {
+    void shouldKeepWritingWhileAnotherWriterHoldsRotationLock() throws IOException {
         AuditFiles files = new AuditFiles(directory, 10 * LINE_BYTES, 3);
         append(files, 1, 10);
         try (FileChannel lock = FileChannel.open(
@@ -117,7 +117,7 @@ final class AuditFilesTest {
 
     /** Real processes, which rotate under each other's hands: every line is there once, and whole. */
     @Test
-    void shouldLoseAndTearNoLineOfTwoProcesses() throws Exception {
+    void shouldNotLoseOrTearLinesWithTwoWriterProcesses() throws Exception {
         int lines = 3000;
         List<Process> writers = new ArrayList<>();
         for (String name : List.of("a", "b")) {

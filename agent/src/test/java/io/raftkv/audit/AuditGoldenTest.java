@@ -16,7 +16,7 @@ final class AuditGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/audit-v1");
 
     @Test
-    void shouldReadAndWriteWhatVersionOneWrote() throws IOException {
+    void shouldRoundTripVersionOneFormat() throws IOException {
         List<String> lines = new ArrayList<>();
         AuditReader.newestFirst(new AuditFiles(GOLDEN, 1 << 20, 1), line -> {
             lines.add(0, line);

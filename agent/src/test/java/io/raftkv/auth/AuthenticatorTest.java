@@ -118,7 +118,7 @@ final class AuthenticatorTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("bad")
-    void shouldTurnAwayBadCredentials(String what, AuthFailure failure, String header) {
+    void shouldRejectInvalidCredentials(String what, AuthFailure failure, String header) {
         assertThatThrownBy(() -> authenticator.authenticate(header))
                 .as(what)
                 .isInstanceOfSatisfying(
@@ -131,7 +131,7 @@ final class AuthenticatorTest {
 
     @ParameterizedTest
     @CsvSource({"admin, ADMIN", "write, WRITE", "read, READ"})
-    void shouldAcceptGoodTokens(String claim, Role role) throws AuthException {
+    void shouldAcceptValidTokens(String claim, Role role) throws AuthException {
         Caller caller = authenticator.authenticate("Bearer " + Tokens.of(claim));
         assertThat(caller.name()).isEqualTo("ann");
         assertThat(caller.grants()).containsExactly(Grant.of(role));
@@ -141,7 +141,7 @@ final class AuthenticatorTest {
     /** The clocks of two machines are never quite the same. The node's clock shows 1800000000. */
     @ParameterizedTest
     @CsvSource({"iat, 1800000060, true", "nbf, 1800000060, true", "iat, 1800000061, false", "nbf, 1800000061, false"})
-    void shouldAcceptTokensOfAClockThatIsAMinuteAhead(String claim, long time, boolean accepted) throws AuthException {
+    void shouldTolerateOneMinuteOfClockSkew(String claim, long time, boolean accepted) throws AuthException {
         String claims = "{\"sub\":\"ann\",\"role\":\"read\",\"exp\":1800003600,\"" + claim + "\":" + time + "}";
         String token = token(HEADER, claims, Tokens.SECRET);
         if (accepted) {
@@ -154,24 +154,24 @@ final class AuthenticatorTest {
     }
 
     @Test
-    void shouldKnowMembersByTheirTokenAlsoWhileOff() throws AuthException {
-        Authenticator off = Authenticator.off(List.of("the-new-token-of-the-cluster", CLUSTER_TOKEN));
+    void shouldIdentifyMembersByTokenEvenWhenAuthIsDisabled() throws AuthException {
+        Authenticator off = Authenticator.disabled(List.of("the-new-token-of-the-cluster", CLUSTER_TOKEN));
 
         assertThat(authenticator.authenticate("Bearer " + CLUSTER_TOKEN).grants())
                 .isEmpty();
         assertThat(off.isMember("Bearer " + CLUSTER_TOKEN)).isTrue();
         assertThat(off.isMember("Bearer " + GOOD)).isFalse();
         assertThat(off.isMember(null)).isFalse();
-        assertThat(Authenticator.off(List.of()).isMember(null))
+        assertThat(Authenticator.disabled(List.of()).isMember(null))
                 .as("nothing to lose")
                 .isTrue();
     }
 
     @Test
-    void shouldAllowEverythingWhileOff() throws AuthException {
-        Authenticator off = Authenticator.off(List.of());
+    void shouldAllowEverythingWhenAuthIsDisabled() throws AuthException {
+        Authenticator off = Authenticator.disabled(List.of());
 
-        assertThat(off.authenticate(null).has(Role.ADMIN)).isTrue();
-        assertThat(off.authenticate("Bearer nonsense").has(Role.ADMIN)).isTrue();
+        assertThat(off.authenticate(null).hasRole(Role.ADMIN)).isTrue();
+        assertThat(off.authenticate("Bearer nonsense").hasRole(Role.ADMIN)).isTrue();
     }
 }

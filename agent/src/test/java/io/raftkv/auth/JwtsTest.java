@@ -27,7 +27,7 @@ final class JwtsTest {
     }
 
     @Test
-    void shouldTakeBothSecretsWhileTheyAreChangedAndSignWithTheFirst() throws AuthException {
+    void shouldAcceptBothSecretsDuringRotationAndSignWithTheFirst() throws AuthException {
         Jwts changing = with(NEW, OLD);
 
         assertThat(changing.verify(with(OLD).sign(ANN, Role.WRITE, HOUR))
@@ -44,7 +44,7 @@ final class JwtsTest {
     }
 
     @Test
-    void shouldEndATokenThatItRemembersInTheSecondInWhichItExpires() throws AuthException {
+    void shouldExpireCachedTokenOnTime() throws AuthException {
         AtomicReference<Instant> now = new AtomicReference<>(Tokens.CLOCK.instant());
         Clock clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
         Jwts jwts = new Jwts(List.of(OLD), Optional.empty(), clock);
@@ -68,7 +68,7 @@ final class JwtsTest {
                 ",\"aud\":[] | false",
                 "'' | false"
             })
-    void shouldTakeOnlyTokensForItsAudienceIfItHasOne(String claim, boolean taken) throws AuthException {
+    void shouldRequireMatchingAudienceIfConfigured(String claim, boolean taken) throws AuthException {
         String claims = "{\"sub\":\"ann\",\"role\":\"write\",\"exp\":" + Tokens.FUTURE + claim + "}";
         String token = Tokens.signed("{\"alg\":\"HS256\"}", claims, OLD);
         Jwts prod = new Jwts(List.of(OLD), Optional.of("prod"), Tokens.CLOCK);
@@ -86,7 +86,7 @@ final class JwtsTest {
     }
 
     @Test
-    void shouldRefuseASecretThatCouldBeGuessed() {
+    void shouldRejectShortSecret() {
         assertThatThrownBy(() -> with("x".repeat(31)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("32");

@@ -25,7 +25,7 @@ public final class Tokens {
     }
 
     public static Authenticator authenticator(TokenStore stored, String... clusterTokens) {
-        return Authenticator.on(
+        return Authenticator.create(
                 new Jwts(List.of(SECRET), Optional.empty(), CLOCK), List.of(clusterTokens), stored, CLOCK);
     }
 

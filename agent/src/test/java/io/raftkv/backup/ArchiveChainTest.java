@@ -47,7 +47,7 @@ class ArchiveChainTest {
 
     /** The log is written the same way, whoever writes it. */
     @Test
-    void shouldUnpackToWhatOneArchiveOfTheSameEntriesUnpacksTo() throws IOException {
+    void shouldExtractSameFilesAsEquivalentFullBackup() throws IOException {
         BackupFixture.extract(RestorePoint.endOf(List.of(first, second)), restored, Optional.empty());
         node.write(20, 60, directory.resolve("whole.tar.gz"));
         Path whole = directory.resolve("whole");
@@ -56,7 +56,7 @@ class ArchiveChainTest {
     }
 
     @Test
-    void shouldBeOfAnotherClusterWhenToldSo() throws IOException {
+    void shouldRewriteClusterIdOnRequest() throws IOException {
         BackupFixture.extract(RestorePoint.endOf(first), restored, Optional.of(OTHER));
         WalReport log = new WalScanner(new LocalDisk(), restored).run();
         assertThat(log.verdict()).isEqualTo(new WalVerdict.Whole());
@@ -68,7 +68,7 @@ class ArchiveChainTest {
     }
 
     @Test
-    void shouldContinueWithoutAnyEntry() throws IOException {
+    void shouldAcceptEmptyIncrementalBackup() throws IOException {
         node.writeContinuation(second.manifest().orElseThrow(), 60, directory.resolve("3.tar.gz"));
         VerifiedBackup third = BackupFixture.verify(directory.resolve("3.tar.gz"));
         assertThat(third.logEntries()).isZero();
@@ -78,7 +78,7 @@ class ArchiveChainTest {
     }
 
     @Test
-    void shouldRefuseAnotherHistory() {
+    void shouldRejectArchiveFromDifferentHistory() {
         LogPosition end = first.last();
         requireRefused(variant(OTHER, 1, end), "cluster");
         requireRefused(variant(second.clusterId(), 2, end), "epoch 2");
@@ -90,7 +90,7 @@ class ArchiveChainTest {
     }
 
     @Test
-    void shouldNotBackUpWhatDoesNotGoOnWhereTheOtherEnds() {
+    void shouldRejectIncrementalBackupThatDoesNotContinueItsParent() {
         requireNotContinued(1, new LogPosition(BackupFixture.TERM + 1, 40), 60, "term 3 instead of 4");
         requireNotContinued(1, new LogPosition(BackupFixture.TERM + 1, 60), 60, "term 3 instead of 4");
         requireNotContinued(1, new LogPosition(BackupFixture.TERM, 61), 61, "does not contain entry 61");

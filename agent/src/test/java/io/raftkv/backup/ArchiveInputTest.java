@@ -13,7 +13,7 @@ final class ArchiveInputTest {
     private static final Path UNREADABLE = Path.of("/proc/self/mem");
 
     @Test
-    void shouldCallAnArchiveBadThatTheDiskDoesNotGiveBack() throws IOException {
+    void shouldReportArchiveAsUnreadableOnIoError() throws IOException {
         try (ArchiveInputStream input = ArchiveInputStream.open(UNREADABLE)) {
             assertThatThrownBy(input::read)
                     .isInstanceOfSatisfying(

@@ -57,7 +57,7 @@ class BackupGoldenTest {
     }
 
     @Test
-    void shouldReadTheArchiveOfFormatOneFromBeforeManifestsHadAChecksum() throws IOException {
+    void shouldReadFormatOneArchiveWithoutManifestChecksum() throws IOException {
         requireReadable(FIRST.resolve("snapshot-manifest-without-checksum.tar.gz"));
     }
 
@@ -87,7 +87,7 @@ class BackupGoldenTest {
     }
 
     @Test
-    void shouldWriteWhatFormatTwoIs() throws IOException {
+    void shouldMatchFormatTwoGoldenFiles() throws IOException {
         assertThat(manifestOf(alone)).isEqualTo(manifestOf(ALONE));
         assertThat(manifestOf(continuation)).isEqualTo(manifestOf(CONTINUATION));
         assertThat(tarOf(alone)).isEqualTo(tarOf(ALONE));

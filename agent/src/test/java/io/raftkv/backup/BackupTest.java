@@ -52,7 +52,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldBringBackSnapshotAndLogUpToTheGivenEntry() throws IOException {
+    void shouldRestoreSnapshotAndLogUpToTheGivenEntry() throws IOException {
         BackupFixture.Written created = node.write(20, 50, archive);
         assertThat(created.file().sha256()).isEqualTo(FileDigest.sha256(new LocalDisk(), archive));
         assertThat(created.file().sizeBytes()).isEqualTo(Files.size(archive));
@@ -74,7 +74,7 @@ class BackupTest {
 
     /** As a plan does, before anybody has waited for the rest. */
     @Test
-    void shouldTellWhatAnArchiveSaysOfItselfFromItsBeginningAlone() throws IOException {
+    void shouldReadManifestFromStartOfTruncatedArchive() throws IOException {
         BackupFixture.Written created = node.write(20, 50, archive);
         try (FileChannel file = FileChannel.open(archive, StandardOpenOption.WRITE)) {
             file.truncate(Files.size(archive) / 2);
@@ -99,7 +99,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldCarryTheSnapshotAloneWhenNothingFollows() throws IOException {
+    void shouldContainOnlySnapshotWhenNoEntriesFollow() throws IOException {
         node.write(20, 20, archive);
         VerifiedBackup verified = BackupFixture.verify(archive);
         assertThat(verified.last()).isEqualTo(verified.follows());
@@ -130,7 +130,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldRefuseAnArchiveWithSomethingAppended() throws IOException {
+    void shouldRejectArchiveWithTrailingData() throws IOException {
         node.write(20, 50, archive);
         Files.write(archive, new byte[1000], StandardOpenOption.APPEND);
         assertThat(BackupFixture.verify(archive).last().index()).isEqualTo(50);
@@ -149,7 +149,7 @@ class BackupTest {
 
     /** As when a command is given again while it still works. */
     @Test
-    void shouldGiveTheNameToWhatThisRunWroteWhenAnotherWritesTheSameArchive() throws Exception {
+    void shouldPublishOwnFileWhenAnotherRunWritesTheSameArchive() throws Exception {
         PreparedBackup backup = PreparedBackup.of(new LocalDisk(), node.source(20, 50), BackupFixture.CREATED);
         CountDownLatch earlierWrites = new CountDownLatch(1);
         CountDownLatch laterWrites = new CountDownLatch(1);
@@ -199,7 +199,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldRefuseASnapshotThatRottedAndLeaveNothingBehind() throws IOException {
+    void shouldRejectCorruptSnapshotAndCleanUp() throws IOException {
         Path table = node.dataDirectory().resolve("snapshots/snapshot-20/000012.sst");
         byte[] content = Files.readAllBytes(table);
         content[content.length / 2] ^= 1;
@@ -211,7 +211,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldRefuseWhenTheLogDoesNotReachFromTheSnapshotToTheEntry() throws IOException {
+    void shouldRejectLogGapBetweenSnapshotAndTargetEntry() throws IOException {
         assertThatThrownBy(() -> node.write(20, 61, archive))
                 .isInstanceOf(WalGapException.class)
                 .hasMessageContaining("ends with entry 60");
@@ -239,7 +239,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldRemoveWhatItExtractedWhenTheArchiveChangedMeanwhile() throws IOException {
+    void shouldDeleteExtractedFilesWhenArchiveChangedAfterVerification() throws IOException {
         node.write(20, 50, archive);
         VerifiedBackup verified = BackupFixture.verify(archive);
         byte[] content = Files.readAllBytes(archive);
@@ -251,7 +251,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldAcceptWhatTheRunbookTarsOfSnapshotsAndLog() throws Exception {
+    void shouldAcceptTarCreatedByRunbookProcedure() throws Exception {
         Path copied = Files.createDirectories(directory.resolve("backup/raftkv-20250109"));
         run("cp", "-r", node.dataDirectory().resolve("snapshots").toString(), copied.toString());
         run("sh", "-c", "cp " + node.dataDirectory() + "/*.wal " + copied);
@@ -304,7 +304,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldTakeTheLogOfANodeThatBeganWithASnapshot() throws Exception {
+    void shouldAcceptLogOfNodeThatStartedFromSnapshot() throws Exception {
         BackupFixture restoredOnce = new BackupFixture(directory.resolve("restored-once"));
         restoredOnce.writeSnapshot(20);
         restoredOnce.writeLogAfterSnapshot(20, 60);
@@ -318,7 +318,7 @@ class BackupTest {
     }
 
     @Test
-    void shouldLeaveOutALogThatDoesNotFollowAndSaySo() throws Exception {
+    void shouldSkipNonContiguousLogWithWarning() throws Exception {
         List<Path> segments = new LocalDisk()
                 .list(node.dataDirectory()).stream()
                         .filter(file -> file.toString().endsWith(".wal"))

@@ -53,7 +53,7 @@ final class EncryptedArchiveTest {
     private byte[] decrypt(byte[] stored) throws IOException {
         Path name = directory.resolve("archive");
         byte[] start = Arrays.copyOf(stored, Math.min(stored.length, EncryptionHeader.SIZE_BYTES));
-        if (!EncryptionHeader.begins(start)) {
+        if (!EncryptionHeader.hasMagic(start)) {
             throw new BackupInvalidException(name, "no encrypted archive");
         }
         EncryptionHeader header = EncryptionHeader.decode(name, start);
@@ -76,7 +76,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldReturnWhatWasWrittenWhateverItsSize() {
+    void shouldRoundTripStreamsOfAnySize() {
         Campaign.of("encrypted streams", 60, 2000).forEachSeed(seed -> {
             Random random = new Random(seed);
             int around = FRAME * random.nextInt(4);
@@ -92,7 +92,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldNoticeEveryFlippedByteOfASmallStream() throws IOException {
+    void shouldDetectEveryFlippedByteInSmallStream() throws IOException {
         byte[] stored = encrypt(random(1, 700));
 
         for (int at = 0; at < stored.length; at++) {
@@ -103,7 +103,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldNoticeEveryCutOfASmallStream() throws IOException {
+    void shouldDetectEveryTruncationOfSmallStream() throws IOException {
         byte[] stored = encrypt(random(1, 700));
 
         for (int length = 0; length < stored.length; length++) {
@@ -112,7 +112,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldNoticeACutAtEachFrameBoundary() throws IOException {
+    void shouldDetectTruncationAtEachFrameBoundary() throws IOException {
         byte[] stored = encrypt(random(2, 4 * FRAME + 100));
 
         for (int frames = 1; frames <= 4; frames++) {
@@ -126,7 +126,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldNoticeWhatIsPutBehindTheEnd() throws IOException {
+    void shouldDetectTrailingData() throws IOException {
         byte[] full = encrypt(random(3, 2 * FRAME));
         assertRefused(Arrays.copyOf(full, full.length + 1), "one byte", "frame 1 should be the last one");
         byte[] small = encrypt(random(3, 100));
@@ -136,7 +136,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldNoticeFramesThatAreMovedRepeatedLeftOutOrFromElsewhere() throws IOException {
+    void shouldDetectReorderedRepeatedMissingOrForeignFrames() throws IOException {
         byte[] stored = encrypt(random(4, 5 * FRAME));
         byte[] other = encrypt(random(5, 5 * FRAME));
         for (int one = 0; one < 5; one++) {
@@ -171,7 +171,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldGiveOutNothingOfAFrameThatIsNotProven() throws IOException {
+    void shouldReturnNoDataFromUnauthenticatedFrame() throws IOException {
         byte[] stored = encrypt(random(6, FRAME + 10));
         stored[stored.length - 1] ^= 1;
         EncryptionHeader header =
@@ -185,7 +185,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldTellAWrongKeyFromDamage() throws IOException {
+    void shouldDistinguishWrongKeyFromCorruption() throws IOException {
         byte[] stored = encrypt(random(7, 10), BackupKey.create(directory.resolve("other")));
 
         assertThatThrownBy(() -> decrypt(stored))
@@ -194,7 +194,7 @@ final class EncryptedArchiveTest {
     }
 
     @Test
-    void shouldTakeNoKeyFileThatOthersMayReadAndNeverReplaceOne() throws IOException {
+    void shouldRejectKeyFileReadableByOthersAndNeverOverwriteKeyFile() throws IOException {
         Path file = directory.resolve("key");
         assertThat(BackupKey.read(file).id()).isEqualTo(key.id());
         assertThatThrownBy(() -> BackupKey.create(file)).isInstanceOf(FileAlreadyExistsException.class);
@@ -208,7 +208,7 @@ final class EncryptedArchiveTest {
 
     /** The last copy of a key may be one on paper. */
     @Test
-    void shouldReadAKeyThatWasTypedBackByHand() throws IOException {
+    void shouldReadManuallyRetypedKey() throws IOException {
         Path file = directory.resolve("key");
         String digits = Files.readString(file).strip().replaceAll("(?s).* ", "");
         String inFours = digits.replaceAll("....", "$0 ");

@@ -72,7 +72,7 @@ class MaliciousArchiveTest {
                 "..",
                 TOP + "snapshots/snapshot-20/..",
             })
-    void shouldRefuseNamesThatLeadElsewhere(String name) throws IOException {
+    void shouldRejectPathTraversal(String name) throws IOException {
         requireRefused(with(Entry.file(name, "evil".getBytes(StandardCharsets.UTF_8))));
         requireRefused(with(Entry.of(name, '5')));
         requireRefused(withLongName(name));
@@ -85,7 +85,7 @@ class MaliciousArchiveTest {
     }
 
     @Test
-    void shouldRefuseNamesThatAppearTwice() throws IOException {
+    void shouldRejectDuplicateEntryNames() throws IOException {
         for (Entry entry : entries.stream().filter(entry -> entry.type() == '0').toList()) {
             requireRefused(with(entry));
         }
@@ -95,7 +95,7 @@ class MaliciousArchiveTest {
     }
 
     @Test
-    void shouldRefuseWhatIsMissingOrExtra() throws IOException {
+    void shouldRejectMissingOrExtraEntries() throws IOException {
         for (Entry missing :
                 entries.stream().filter(entry -> entry.type() == '0').toList()) {
             List<Entry> changed = new ArrayList<>(entries);
@@ -112,7 +112,7 @@ class MaliciousArchiveTest {
     }
 
     @Test
-    void shouldRefuseAManifestThatClaimsOtherPathsOrSizes() throws IOException {
+    void shouldRejectManifestWithWrongPathsOrSizes() throws IOException {
         requireRefused(withManifest("000012.sst\",", "../../../../evil\","));
         requireRefused(withManifest("\"size_bytes\" : ", "\"size_bytes\" : 1"));
         requireRefused(withManifest("\"size_bytes\" : ", "\"size_bytes\" : -"));
@@ -128,7 +128,7 @@ class MaliciousArchiveTest {
     /** A parser has other words for each of these, and none that help at night. */
     @ParameterizedTest
     @ValueSource(strings = {"\0\0\0\0\0", "\0x", "\uFFFF", "", "<html>"})
-    void shouldNameAManifestThatIsDamagedAtItsBeginning(String beginning) throws IOException {
+    void shouldReportManifestWithCorruptFirstBytes(String beginning) throws IOException {
         TarBytes.write(hostile, withManifest("{\n  \"format_version\"", beginning));
 
         assertThatThrownBy(() -> BackupFixture.verify(hostile))
@@ -137,7 +137,7 @@ class MaliciousArchiveTest {
 
     /** Nothing of it may be unpacked to memory or disk: the sizes are known before. */
     @Test
-    void shouldRefuseBombsAtOnce() throws IOException {
+    void shouldRejectArchiveBombsImmediately() throws IOException {
         long huge = 1L << 40;
         requireRefused(with(new Entry(TOP + "snapshots/snapshot-20/bomb", '0', 077777777777L, new byte[0])));
         requireRefused(with(new Entry("././@LongLink", 'L', 077777777777L, new byte[0])));
@@ -176,7 +176,7 @@ class MaliciousArchiveTest {
     }
 
     @Test
-    void shouldRefuseOrReturnExactlyWhatWasBackedUpWhenBytesAreChangedOrCut() throws IOException {
+    void shouldRejectOrRestoreExactlyWhenBytesAreModifiedOrTruncated() throws IOException {
         System.out.println("hostile archives seed=" + SEED);
         Random random = new Random(SEED);
         byte[] original = Files.readAllBytes(archive);
@@ -187,7 +187,7 @@ class MaliciousArchiveTest {
     }
 
     @Test
-    void shouldRefuseOrReturnExactlyWhatWasBackedUpWhenEntriesAreChanged() throws IOException {
+    void shouldRejectOrRestoreExactlyWhenEntriesAreModified() throws IOException {
         Random random = new Random(SEED + 1);
         for (int count = 0; count < ARCHIVES; count++) {
             requireHarmless(ArchiveMutations.ofEntries(random, entries));

@@ -59,7 +59,7 @@ class MaliciousIncrementalArchiveTest {
     }
 
     @Test
-    void shouldRefuseOrRestoreExactlyWhatWasBackedUp() throws IOException {
+    void shouldRejectOrRestoreExactly() throws IOException {
         System.out.println("hostile continuations seed=" + SEED);
         Random random = new Random(SEED);
         byte[] original = Files.readAllBytes(honest);
@@ -75,7 +75,7 @@ class MaliciousIncrementalArchiveTest {
     }
 
     @Test
-    void shouldRefuseAManifestThatClaimsAnotherPlaceInHistory() throws IOException {
+    void shouldRejectManifestWithWrongLogPositionOrParent() throws IOException {
         requireRefused("\"index\" : 40", "\"index\" : 39");
         requireRefused("\"index\" : 60", "\"index\" : 59");
         requireRefused("\"term\" : 3", "\"term\" : 2");

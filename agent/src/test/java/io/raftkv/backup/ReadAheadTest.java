@@ -24,7 +24,7 @@ class ReadAheadTest {
     }
 
     @Test
-    void shouldGiveAllBytesInOrder() throws IOException {
+    void shouldReturnAllBytesInOrder() throws IOException {
         try (InputStream input = new ReadAheadInputStream(new ByteArrayInputStream(content))) {
             assertThat(input.read()).isEqualTo(content[0] & 0xff);
             byte[] rest = input.readAllBytes();

@@ -23,7 +23,7 @@ class TarHeaderTest {
     Path directory;
 
     @Test
-    void shouldTellUsAndPlainTarTheSizeOfALargeFile() throws Exception {
+    void shouldEncodeLargeFileSizeForOwnReaderAndSystemTar() throws Exception {
         for (long size : new long[] {OCTAL_MAX, OCTAL_MAX + 1, 1L << 40}) {
             Path archive = directory.resolve(size + ".tar");
             writeSparse(archive, size);

@@ -64,7 +64,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void shouldTellTheStampWithoutDecoding() throws Exception {
+    void shouldReadTimestampWithoutDecodingCommands() throws Exception {
         byte[] encoded = goldenBytes(1);
         Arrays.fill(encoded, CommandCodec.HEADER_BYTES, encoded.length, (byte) 0xee);
         assertThat(CommandCodec.stampMillis(encoded)).isEqualTo(1_700_000_000_000L);
@@ -106,7 +106,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void shouldRefuseCountsThatTheBytesCannotFill() {
+    void shouldRejectCountThatExceedsRemainingBytes() {
         byte[] encoded = ByteBuffer.allocate(CommandCodec.HEADER_BYTES)
                 .put((byte) 1)
                 .putLong(0)
@@ -119,7 +119,7 @@ class CommandCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void shouldDecodeNothingElseToTheSameGroup(int version) throws Exception {
+    void shouldAcceptOnlyCanonicalEncodings(int version) throws Exception {
         byte[] encoded = goldenBytes(version);
         for (int i = 0; i < encoded.length; i++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {

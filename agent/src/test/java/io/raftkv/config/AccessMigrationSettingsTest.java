@@ -25,14 +25,14 @@ final class AccessMigrationSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"tls.plain, used, tls", "raft.tls.plain, refused, raft.tls", "auth.anonymous, admin, auth"})
-    void shouldRefuseAKeyWhoseSectionIsOff(String key, String value, String section) {
+    void shouldRejectKeyInDisabledSection(String key, String value, String section) {
         flags.put(key, value);
 
         assertThatThrownBy(this::load).hasMessageContaining(key + ": is set, but " + section + ".enabled is false");
     }
 
     @Test
-    void shouldWarnOfEachGapUntilItIsClosed() throws Exception {
+    void shouldWarnAboutEachRemainingInsecureSetting() throws Exception {
         switchOn();
         assertThat(load().warnings()).isEmpty();
 
@@ -47,7 +47,7 @@ final class AccessMigrationSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"used, http", "accepted, https", "refused, https"})
-    void shouldAdvertiseTheSchemeByWhichItCalls(String plain, String scheme) throws Exception {
+    void shouldAdvertiseSchemeUsedForOutgoingRequests(String plain, String scheme) throws Exception {
         switchOn();
         flags.putAll(Map.of("tls.plain", plain, "raft.join_addr", "node1:8080"));
 
@@ -64,17 +64,17 @@ final class AccessMigrationSettingsTest {
         "refused,  none,  false, https, true",
         "refused,  none,  true,  http,  true"
     })
-    void shouldCallAMemberWhoseRecordSaysHttp(
+    void shouldCallMemberRecordedWithHttpUrl(
             String plain, String anonymous, boolean current, String scheme, boolean withSecrets) throws Exception {
         switchOn();
         flags.putAll(Map.of("tls.plain", plain, "auth.anonymous", anonymous));
         PeerConnectionPolicy calls = new PeerConnectionPolicy(load().config(), () -> current);
 
-        String url = calls.toRecorded("http://node1:8080");
+        String url = calls.resolveRecordedUrl("http://node1:8080");
 
         assertThat(url).isEqualTo(scheme + "://node1:8080");
-        assertThat(calls.showsSecretsTo(url)).isEqualTo(withSecrets);
-        assertThat(calls.toRecorded("https://node1:8080")).isEqualTo("https://node1:8080");
+        assertThat(calls.sendsCredentialsTo(url)).isEqualTo(withSecrets);
+        assertThat(calls.resolveRecordedUrl("https://node1:8080")).isEqualTo("https://node1:8080");
     }
 
     private void switchOn() throws IOException {

@@ -31,13 +31,13 @@ class ConfigEncodingTest {
     }
 
     @Test
-    void shouldNameTheLineAndTheEncodingOfAConfigurationThatIsNotUtf8() {
+    void shouldReportLineAndEncodingOfNonUtf8Config() {
         Path file = INPUTS.resolve("13-config-cp1252.yaml");
         assertThatThrownBy(() -> load(Map.of(), file)).hasMessageStartingWith(file + ": line 1 is not UTF-8");
     }
 
     @Test
-    void shouldTakeQuotesAndLineBreaksOffAVariable() throws Exception {
+    void shouldStripQuotesAndLineBreaksFromVariable() throws Exception {
         String[] variable = Files.readString(INPUTS.resolve("07-docker-env-quotes-crlf.env"))
                 .replace("\n", "")
                 .split("=", 2);
@@ -49,7 +49,7 @@ class ConfigEncodingTest {
     }
 
     @Test
-    void shouldNotStartBesideTheDataThatVersionOneKeptUnderAQuotedName() throws Exception {
+    void shouldRefuseToStartIfVersionOneStoredDataUnderUnstrippedPath() throws Exception {
         String written = directory.resolve("data") + "\r";
         Map<String, String> environment = Map.of("RAFTKV_STORAGE__DATA_DIR", written);
         assertThat(load(environment).config().storage().dataDir()).isEqualTo(directory.resolve("data"));
@@ -62,7 +62,7 @@ class ConfigEncodingTest {
     }
 
     @Test
-    void shouldFindSuchDataAlsoThroughAVariableInAFile() throws Exception {
+    void shouldDetectUnstrippedDataPathFromVariableInConfigFile() throws Exception {
         Path file = Files.writeString(directory.resolve("config.yaml"), "storage:\n  data_dir: ${DIR}/node1\n");
         Map<String, String> environment = Map.of("DIR", directory.resolve("data") + "\r");
         load(environment, file);
@@ -88,7 +88,7 @@ class ConfigEncodingTest {
     }
 
     @Test
-    void shouldReadASecretThatWindowsSaved() throws Exception {
+    void shouldReadSecretFileSavedOnWindows() throws Exception {
         Path file = Files.write(
                 directory.resolve("secret"), ("\uFEFF\"" + SECRET + "\"\r\n").getBytes(StandardCharsets.UTF_16LE));
         LoadedConfig loaded = load(Map.of("RAFTKV_JWT_SECRET_FILE", file.toString()));
@@ -103,7 +103,7 @@ class ConfigEncodingTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"log:\n  level:_info", "log:_\n  level: info", "log:\n__level: info", "log:\n  level: info_"})
-    void shouldNameANoBreakSpace(String text) throws Exception {
+    void shouldReportNoBreakSpace(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("config.yaml"), text.replace('_', '\u00A0'));
 
         assertThatThrownBy(() -> load(Map.of(), file)).hasMessageContaining("U+00A0 NO-BREAK SPACE");
@@ -120,7 +120,7 @@ class ConfigEncodingTest {
     void shouldReadAnEnvironmentFileWithALatin1Comment() throws Exception {
         Files.writeString(directory.resolve("raftkv.env"), "# geprüft\nA=1\n", StandardCharsets.ISO_8859_1);
 
-        assertThat(EnvironmentFile.beside(Optional.of(directory.resolve("config.yaml")), Map.of()))
+        assertThat(EnvironmentFile.serviceEnvironment(Optional.of(directory.resolve("config.yaml")), Map.of()))
                 .containsEntry("A", "1");
     }
 

@@ -45,7 +45,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldLetAPartialFileKeepEveryOtherDefault() throws Exception {
+    void shouldUseDefaultsForKeysMissingFromFile() throws Exception {
         AgentConfig config =
                 load("raft:", "  enabled: true", "  node_id: \"node4\"", "wal:").config();
         assertThat(config.raft().nodeId()).isEqualTo("node4");
@@ -66,7 +66,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldLetTheEnvironmentAloneSetEveryKey() throws Exception {
+    void shouldSupportEveryKeyAsEnvironmentVariable() throws Exception {
         for (ConfigKey<?> key : ConfigKeys.all()) {
             environment.clear();
             environment.put(key.environmentName(), "\u0000 no value of any kind");
@@ -113,12 +113,12 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldNameTheLineOfAFileThatIsNotYaml() {
+    void shouldReportLineOfInvalidYaml() {
         assertProblem(file() + ":3: not valid YAML", "wal:", "  batch_size: 1", " - x: [");
     }
 
     @Test
-    void shouldSayThatAFileIsMissing() {
+    void shouldReportMissingFile() {
         assertThatThrownBy(() -> ConfigLoader.load(
                         new ConfigSources(Map.of(), Map.of(), Optional.of(directory.resolve("absent.yaml"))), host))
                 .hasMessageContaining("absent.yaml: no such file");
@@ -139,7 +139,7 @@ class ConfigLoaderTest {
 
     @ParameterizedTest
     @CsvSource({"0,0", "10ms,10", "1h,3600000", "1h30m,5400000", "90s,90000"})
-    void shouldReadTimes(String text, long millis) throws Exception {
+    void shouldParseDurations(String text, long millis) throws Exception {
         assertThat(load("cache:", "  ttl: " + text).config().cache().ttl()).isEqualTo(Duration.ofMillis(millis));
     }
 
@@ -160,7 +160,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldNeverTakeAReferenceForTheSecretItself() {
+    void shouldNeverUseUnresolvedVariableAsSecret() {
         assertProblem(
                 "the environment variable RAFTKV_SECRET_OF_OURS is not set",
                 "auth:",
@@ -203,13 +203,13 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldRefuseAJoinAddressInNoForm() {
+    void shouldRejectMalformedJoinAddress() {
         assertProblem("raft.join_addr: 'node1' is not an address such as", "raft: {join_addr: node1}");
     }
 
     /** Containers of Docker Compose have such names, and agents cannot call each other by them. */
     @Test
-    void shouldSayWhatToDoAboutAnUnderscoreInAHostName() throws Exception {
+    void shouldSuggestFixForUnderscoreInHostName() throws Exception {
         String remedy = "a host name in a URL cannot contain an underscore: use another name for that host";
         assertProblem(remedy, "raft: {join_addr: 'raftkv_node1_1:8080'}");
         assertProblem(remedy, "server: {advertise_http: 'http://raftkv_node1_1:8080'}");
@@ -219,7 +219,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldListenEverywhereWhenItsOwnNameLeadsToLoopback() throws Exception {
+    void shouldListenOnAllInterfacesWhenHostNameResolvesToLoopback() throws Exception {
         host.loopback = "node4";
         LoadedConfig loaded = load("raft: {raft_addr: 'node4:7000'}");
         assertThat(loaded.config().raft().raftAddr()).isEqualTo(new ListenAddress("", 7000));
@@ -228,7 +228,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldListenOnLoopbackWhenToldSoLiterally() throws Exception {
+    void shouldListenOnLoopbackWhenConfiguredExplicitly() throws Exception {
         host.loopback = "localhost";
         assertThat(load("raft: {raft_addr: 'localhost:7000'}")
                         .config()
@@ -257,7 +257,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldRefuseAuthWithoutASecretAndAShortOneWithoutRepeatingIt() {
+    void shouldRejectMissingOrShortJwtSecretWithoutEchoingIt() {
         assertProblem("auth.enabled: is true, but there is no JWT secret", "auth: {enabled: true}");
         environment.put("RAFTKV_JWT_SECRET", "short-secret");
         assertThatThrownBy(() -> load("auth: {enabled: true}"))
@@ -265,7 +265,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldGiveAllNodesOfOneSecretTheSameClusterToken() throws Exception {
+    void shouldDeriveSameClusterTokenFromSameSecret() throws Exception {
         environment.put("RAFTKV_JWT_SECRET", SECRET);
         String token = load("auth: {enabled: true}")
                 .config()
@@ -285,7 +285,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldWarnOfARateLimitThatCannotTellForwardedRequests() throws Exception {
+    void shouldWarnWhenRateLimitCannotIdentifyForwardedRequests() throws Exception {
         String limited = "limits: {rate_limit: 10}\nraft: {enabled: %s}\n";
         assertThat(load(String.format(limited, true)).warnings()).anyMatch(ConfigLoaderTest::isOfTheRateLimit);
         assertThat(load(String.format(limited, false)).warnings()).noneMatch(ConfigLoaderTest::isOfTheRateLimit);
@@ -299,7 +299,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldNeverFallBackFromHalfATlsSetUpToPlainText() throws Exception {
+    void shouldNotFallBackToPlaintextOnIncompleteTlsConfig() throws Exception {
         assertProblem(
                 "tls.key: must be set because tls.enabled is true", "tls: {enabled: true, certificate: /absent.pem}");
         assertProblem("cannot read /absent.pem", "tls: {enabled: true, certificate: /absent.pem}");
@@ -309,7 +309,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldTakeHalfOfTheMachineAndAtMostTwoGibibytes() throws Exception {
+    void shouldDefaultToHalfOfHostMemoryUpToTwoGibibytes() throws Exception {
         host.memoryBytes = 1L << 30;
         assertThat(load().config().limits().memoryBytes()).isEqualTo(512 << 20);
         assertProblem("limits.memory: '1MiB' is not between 128MiB and 1TiB, or auto", "limits: {memory: 1MiB}");
@@ -332,7 +332,7 @@ class ConfigLoaderTest {
         "RAFTKV_STORAGE__RESERVE, 1.000 MB, is ambiguous: write 1000MB or 1MB",
         "RAFTKV_JWT_SECRET_FILE, packaged, contains comments or variables"
     })
-    void shouldRefuseWhatWasMisreadUnlessTheNodeHasServedWithIt(String variable, String value, String problem)
+    void shouldRejectPreviouslyMisparsedValueUnlessNodeAlreadyRanWithIt(String variable, String value, String problem)
             throws Exception {
         Path packaged = Path.of("../packaging/config/raftkv.env").toAbsolutePath();
         environment.put(variable, value.equals("packaged") ? packaged.toString() : value);
@@ -347,12 +347,12 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldCheckWithTheVariablesOfTheService() throws Exception {
+    void shouldValidateWithServiceEnvironmentFile() throws Exception {
         Path config = Files.writeString(file(), "auth: {enabled: true}");
         Files.writeString(directory.resolve("raftkv.env"), "# secrets\nRAFTKV_JWT_SECRET=\"" + SECRET + "\"\n");
         Map<String, String> own = Map.of("RAFTKV_RAFT__NODE_ID", "node9");
 
-        Map<String, String> all = EnvironmentFile.beside(Optional.of(config), own);
+        Map<String, String> all = EnvironmentFile.serviceEnvironment(Optional.of(config), own);
 
         assertThat(all).containsAllEntriesOf(own).containsEntry("RAFTKV_JWT_SECRET", SECRET);
         assertThat(ConfigLoader.load(new ConfigSources(Map.of(), all, Optional.of(config)), host)
@@ -363,7 +363,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void shouldLeaveVariablesOfOthersAlone() throws Exception {
+    void shouldIgnoreUnrelatedEnvironmentVariables() throws Exception {
         environment.put("RAFTKV_SERVICE_HOST", "10.0.0.1");
         environment.put("RAFTKV_PORT", "tcp://10.0.0.1:8080");
         environment.put("RAFTKV_AUTH_ENABLED", "");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** {@code agent/docs/configuration.md} says what the code says, key by key. */
 class ConfigurationDocumentTest {
     @Test
-    void shouldDocumentEveryKeyAsTheTableInTheCodeHasIt() throws Exception {
+    void shouldDocumentEveryKeyAsDefinedInCode() throws Exception {
         List<String> expected = ConfigKeys.all().stream()
                 .map(key -> "| `" + key.name() + "` | " + key.defaultShown() + " | " + key.meaning() + " |")
                 .toList();

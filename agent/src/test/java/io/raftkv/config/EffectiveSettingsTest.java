@@ -39,7 +39,7 @@ final class EffectiveSettingsTest {
     }
 
     @Test
-    void shouldSayWhereEachValueComesFrom() throws Exception {
+    void shouldReportSourceOfEachValue() throws Exception {
         LoadedConfig loaded = load(
                 "wal:\n  segment_size: 128MiB\n  batch_size: 7\n",
                 Map.of("RAFTKV_WAL__BATCH_SIZE", "8", "RAFTKV_LOG__LEVEL", "debug"),
@@ -67,7 +67,7 @@ final class EffectiveSettingsTest {
     }
 
     @Test
-    void shouldNameEveryKeyOnceAndOnlyTheOnesWithoutValueAsEmpty() throws Exception {
+    void shouldListEveryKeyOnceWithOnlyUnsetKeysEmpty() throws Exception {
         LoadedConfig loaded = load("", Map.of(), Map.of());
         assertThat(loaded.settings())
                 .extracting(EffectiveSetting::key)
@@ -111,7 +111,7 @@ final class EffectiveSettingsTest {
         "raft.join_addr, 'a:1 , b:2', 'a:1, b:2'",
         "server.http_addr, ':9000', ':9000'",
     })
-    void shouldWriteAValueInOneWay(String key, String written, String shown) throws Exception {
+    void shouldNormalizeValues(String key, String written, String shown) throws Exception {
         String[] parts = key.split("\\.");
         String yaml = parts[0] + ": {" + parts[1] + ": \"" + written + "\"}";
         assertThat(setting(load(yaml, Map.of(), Map.of()).settings(), key).value())
@@ -120,7 +120,7 @@ final class EffectiveSettingsTest {
     }
 
     @Test
-    void shouldTellSecretsApartWithoutTellingThem() throws Exception {
+    void shouldFingerprintSecretsWithoutRevealingThem() throws Exception {
         String yaml = "auth: {enabled: true, jwt_secret: " + SECRET + "}";
         String mark = setting(load(yaml, Map.of(), Map.of()).settings(), "auth.jwt_secret")
                 .value()
@@ -136,7 +136,7 @@ final class EffectiveSettingsTest {
     }
 
     @Test
-    void shouldReadAFileOfAnotherMachineAsItIsWritten() {
+    void shouldReadAnotherHostsFileWithoutResolvingValues() {
         ConfigFile file = file("""
                 raft: {enabled: true}
                 auth: {enabled: true, jwt_secret: "${SECRET_OF_THAT_HOST}"}
@@ -160,7 +160,7 @@ final class EffectiveSettingsTest {
                 "wal: [ | not valid YAML",
                 "wal: {batch_size: 0} | 0 is not between",
             })
-    void shouldSayWhyNoAgentWouldStartWithAFile(String yaml, String problem) {
+    void shouldReportProblemsThatPreventStartup(String yaml, String problem) {
         assertThat(file(yaml).problems())
                 .singleElement()
                 .satisfies(each -> assertThat(each.toString()).contains(problem).contains("host:/config.yaml:1"));

@@ -14,7 +14,7 @@ class MachineMemoryTest {
     private Path root;
 
     @Test
-    void shouldTakeTheSmallestLimitOnTheWayUpOfAVersionTwoGroup() throws Exception {
+    void shouldUseSmallestLimitInCgroupV2Hierarchy() throws Exception {
         write("proc/meminfo", "MemTotal:       8388608 kB\n");
         write("proc/self/cgroup", "0::/system.slice/raftkv.service\n");
         write("sys/fs/cgroup/system.slice/raftkv.service/memory.max", "max\n");
@@ -23,7 +23,7 @@ class MachineMemoryTest {
     }
 
     @Test
-    void shouldReadAVersionOneGroup() throws Exception {
+    void shouldReadCgroupV1Limit() throws Exception {
         write("proc/meminfo", "MemTotal:       8388608 kB\n");
         write("proc/self/cgroup", "4:cpu:/\n3:memory:/docker/abc\n");
         write("sys/fs/cgroup/memory/memory.limit_in_bytes", "536870912\n");
@@ -31,7 +31,7 @@ class MachineMemoryTest {
     }
 
     @Test
-    void shouldTakeAllMemoryWithoutALimit() throws Exception {
+    void shouldUseTotalMemoryWithoutCgroupLimit() throws Exception {
         write("proc/meminfo", "MemFree: 1 kB\nMemTotal:       8388608 kB\n");
         assertThat(MachineMemory.usableBytes(root)).isEqualTo(8L << 30);
     }

@@ -22,7 +22,7 @@ class PackagedConfigurationTest {
     private static final Set<ConfigKey<?>> UNKNOWN_BEFORE = Set.of(ConfigKeys.WATCH_HISTORY);
 
     @Test
-    void shouldShowEveryDefaultAsTheCodeHasIt() throws Exception {
+    void shouldMatchEveryDefaultInCode() throws Exception {
         Map<String, String> expected = new TreeMap<>();
         ConfigKeys.all().stream()
                 .filter(key -> !key.defaultText().isEmpty())
@@ -36,7 +36,7 @@ class PackagedConfigurationTest {
     }
 
     @Test
-    void shouldBeValidAsItIs(@TempDir Path data) throws Exception {
+    void shouldBeValidUnmodified(@TempDir Path data) throws Exception {
         Map<String, String> writable = Map.of("storage.data_dir", data.toString());
         LoadedConfig loaded =
                 ConfigLoader.load(new ConfigSources(writable, Map.of(), Optional.of(FILE)), new TestHost());

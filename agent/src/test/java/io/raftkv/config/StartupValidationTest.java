@@ -33,7 +33,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRefuseTheKeyOfAnotherCertificate() throws Exception {
+    void shouldRejectKeyThatDoesNotMatchCertificate() throws Exception {
         tls("tls", "node.pem", "node.key");
         load();
         tls("tls", "node.pem", "other.key");
@@ -47,7 +47,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRefuseAMemberThatTheOthersWouldNotTrust() throws Exception {
+    void shouldRejectUntrustedRaftCertificate() throws Exception {
         flags.put("raft.enabled", "true");
         flags.put("raft.tls.ca", directory.resolve("node.pem").toString());
         tls("raft.tls", "node.pem", "node.key");
@@ -59,7 +59,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRefuseAMemberWithoutTheNameOfMembersAndWarnWhileThereIsNone() throws Exception {
+    void shouldRejectCertificateWithoutPeerNameAndWarnIfPeerNameIsUnset() throws Exception {
         TestAuthority authority = TestAuthority.named("shared");
         Path ca = TestAuthority.put(directory.resolve("shared.pem"), authority.pem());
         TestAuthority.put(directory.resolve("member.pem"), authority.member().pem());
@@ -120,7 +120,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRefuseOnePortForTwoPurposes() throws Exception {
+    void shouldRejectConflictingPorts() throws Exception {
         flags.put("raft.enabled", "true");
         flags.put("raft.raft_addr", "127.0.0.1:8080");
         assertProblem("raft.raft_addr: conflicts with server.http_addr");
@@ -129,7 +129,7 @@ class StartupValidationTest {
     }
 
     @Test
-    void shouldRefuseAPortThatCannotExist() {
+    void shouldRejectOutOfRangePort() {
         flags.put("server.advertise_http", "http://node1:80800");
         assertProblem("server.advertise_http: 'http://node1:80800' is not a URL");
     }

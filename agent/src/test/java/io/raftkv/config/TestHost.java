@@ -22,7 +22,7 @@ final class TestHost implements HostInfo {
     }
 
     @Override
-    public boolean hasServed(Path dataDirectory) {
+    public boolean hasRaftState(Path dataDirectory) {
         return served;
     }
 

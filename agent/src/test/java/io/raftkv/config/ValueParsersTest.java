@@ -22,7 +22,7 @@ class ValueParsersTest {
         "2TB,2000000000000",
         "0,0"
     })
-    void shouldReadSizesAsPeopleWriteThem(String text, long bytes) {
+    void shouldParseHumanReadableSizes(String text, long bytes) {
         assertThat(ValueParsers.sizeBytes(text)).isEqualTo(bytes);
     }
 
@@ -40,13 +40,13 @@ class ValueParsersTest {
         "2 Hours,7200000",
         "1d,86400000"
     })
-    void shouldReadTimesAsPeopleWriteThem(String text, long millis) {
+    void shouldParseHumanReadableDurations(String text, long millis) {
         assertThat(ValueParsers.duration(text)).isEqualTo(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "MiB", "1.5", "1,5GiB", "-1", "64 MiB or so", "5 parsecs"})
-    void shouldRefuseWhatIsNoSize(String text) {
+    void shouldRejectInvalidSize(String text) {
         assertThatThrownBy(() -> ValueParsers.sizeBytes(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("'" + text + "' is not a ");
@@ -55,7 +55,7 @@ class ValueParsersTest {
     /** {@code 5M} is a month for some programs and a minute for others. */
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "5M", "1h30", "s", "-1s", "5 parsecs"})
-    void shouldRefuseWhatIsNoTime(String text) {
+    void shouldRejectInvalidDuration(String text) {
         assertThatThrownBy(() -> ValueParsers.duration(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("'" + text + "' is not a duration");

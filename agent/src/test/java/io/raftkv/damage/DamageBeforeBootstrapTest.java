@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * an empty cluster beside data that it cannot read.
  */
 class DamageBeforeBootstrapTest {
-    private static TmpfsDirectory room;
+    private static TmpfsDirectory tmpfsDirectory;
     private static StoppedNode whole;
     private static StoppedNode compacted;
     private static int copies;
@@ -30,14 +30,14 @@ class DamageBeforeBootstrapTest {
 
     @BeforeAll
     static void stopNodes() throws Exception {
-        room = new TmpfsDirectory();
-        whole = new StoppedNode(Shape.WHOLE_LOG, room.path().resolve("whole"));
-        compacted = new StoppedNode(Shape.COMPACTED_LOG, room.path().resolve("compacted"));
+        tmpfsDirectory = new TmpfsDirectory();
+        whole = new StoppedNode(Shape.WHOLE_LOG, tmpfsDirectory.path().resolve("whole"));
+        compacted = new StoppedNode(Shape.COMPACTED_LOG, tmpfsDirectory.path().resolve("compacted"));
     }
 
     @AfterAll
     static void leave() throws IOException {
-        room.close();
+        tmpfsDirectory.close();
     }
 
     @BeforeEach
@@ -46,12 +46,12 @@ class DamageBeforeBootstrapTest {
     }
 
     private void copy(StoppedNode node) throws IOException {
-        data = TreeCopy.of(node.data, room.path().resolve("copy-" + copies++));
+        data = TreeCopy.of(node.data, tmpfsDirectory.path().resolve("copy-" + copies++));
         new LocalDisk().deleteTree(data.resolve("raft"));
     }
 
     @Test
-    void shouldFoundFromTheOlderSnapshotWhenTheLogLeadsOnFromThere() throws Exception {
+    void shouldBootstrapFromOlderSnapshotWhenLogContinuesIt() throws Exception {
         copy(whole);
         flip("snapshots/snapshot-121/MANIFEST.json");
         DamagedRestartResult restart = found();
@@ -60,7 +60,7 @@ class DamageBeforeBootstrapTest {
     }
 
     @Test
-    void shouldNotGoBackToTheOlderSnapshotWhenNoLogLeadsOnFromThere() throws Exception {
+    void shouldNotFallBackToOlderSnapshotWithoutContiguousLog() throws Exception {
         flip("snapshots/snapshot-121/MANIFEST.json");
         assertRefused("snapshot-121", "snapshot-61", "move snapshot-121 away");
         new LocalDisk().deleteTree(data.resolve("snapshots/snapshot-121"));
@@ -70,7 +70,7 @@ class DamageBeforeBootstrapTest {
     }
 
     @Test
-    void shouldNotGoBackFromADamagedTable() throws Exception {
+    void shouldNotFallBackToOlderSnapshotOnCorruptSstFile() throws Exception {
         flip("snapshots/snapshot-121/000011.sst");
         removeLog();
         assertRefused("snapshot-121", "000011.sst", "snapshot-61");
@@ -78,7 +78,7 @@ class DamageBeforeBootstrapTest {
 
     /** The node's own snapshots still stand beside the copy: neither they nor nothing at all are what was restored. */
     @Test
-    void shouldRefuseWhenWhatAnOperatorBroughtInIsDamaged() throws Exception {
+    void shouldRejectCorruptImportedSnapshot() throws Exception {
         removeLog();
         Path broughtIn = data.resolve("snapshots/snapshot-121");
         for (Path file : files(broughtIn)) {
@@ -92,7 +92,7 @@ class DamageBeforeBootstrapTest {
 
     /** A copy that lost its manifest on the way, over the node's own older snapshot. */
     @Test
-    void shouldRefuseWhenWhatAnOperatorBroughtInHasNoManifest() throws Exception {
+    void shouldRejectImportedSnapshotWithoutManifest() throws Exception {
         removeLog();
         Path broughtIn = data.resolve("snapshots/snapshot-500");
         Files.createDirectory(broughtIn);
@@ -110,7 +110,7 @@ class DamageBeforeBootstrapTest {
     }
 
     @Test
-    void shouldRefuseAFileOfAnotherProgramInSnapshots() throws Exception {
+    void shouldRejectForeignFileInSnapshotsDirectory() throws Exception {
         removeLog();
         new LocalDisk().deleteTree(data.resolve("snapshots"));
         Files.createDirectory(data.resolve("snapshots"));
@@ -129,7 +129,7 @@ class DamageBeforeBootstrapTest {
 
     /** Rule 7: the operator gave the log up together with raft/, and the journal says what it held. */
     @Test
-    void shouldSetADamagedLogAsideAndKeepEveryByteOfIt() throws Exception {
+    void shouldQuarantineCorruptLogUnchanged() throws Exception {
         Path segment = data.resolve(compacted.lastSegment());
         Damage.rot(segment, content -> {
             content[200] ^= 1;

@@ -24,23 +24,23 @@ class DamagedDirectoryTest {
     private static final String OLDER = "snapshots/snapshot-61";
     private static final String NEWER = "snapshots/snapshot-121";
 
-    private static TmpfsDirectory room;
+    private static TmpfsDirectory tmpfsDirectory;
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);
     /** Of the same shape, in another cluster. */
     private static StoppedNode foreign;
 
     @BeforeAll
     static void stopNodes() throws Exception {
-        room = new TmpfsDirectory();
+        tmpfsDirectory = new TmpfsDirectory();
         for (Shape shape : List.of(Shape.WHOLE_LOG, Shape.COMPACTED_LOG)) {
-            NODES.put(shape, new StoppedNode(shape, room.path().resolve(shape.name())));
+            NODES.put(shape, new StoppedNode(shape, tmpfsDirectory.path().resolve(shape.name())));
         }
-        foreign = new StoppedNode(Shape.WHOLE_LOG, room.path().resolve("foreign"));
+        foreign = new StoppedNode(Shape.WHOLE_LOG, tmpfsDirectory.path().resolve("foreign"));
     }
 
     @AfterAll
     static void leave() throws IOException {
-        room.close();
+        tmpfsDirectory.close();
     }
 
     /** @param endings with the whole log, and with one that begins shortly before the newer snapshot */
@@ -291,11 +291,11 @@ class DamagedDirectoryTest {
 
     @ParameterizedTest
     @MethodSource({"segments", "snapshots", "raft"})
-    void shouldKeepItsDataOrRefuse(Case damaged) throws Exception {
+    void shouldKeepDataOrRefuseToStart(Case damaged) throws Exception {
         for (Map.Entry<Shape, StoppedNode> node : NODES.entrySet()) {
             Ending expected = node.getKey() == Shape.WHOLE_LOG ? damaged.withWholeLog() : damaged.compacted();
             String what = damaged.what() + ", " + node.getKey();
-            assertThat(new DamageTrial(node.getValue(), room.path())
+            assertThat(new DamageTrial(node.getValue(), tmpfsDirectory.path())
                             .of(Damage.of(what, damaged.spoiling(), damaged.names())))
                     .as(what)
                     .isEqualTo(expected);

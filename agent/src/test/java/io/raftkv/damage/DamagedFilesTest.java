@@ -21,26 +21,26 @@ import org.junit.jupiter.api.Test;
  * tail, or it refuses, names the file, and changes nothing. {@code offline check} agrees.
  */
 class DamagedFilesTest {
-    private static TmpfsDirectory room;
+    private static TmpfsDirectory tmpfsDirectory;
     private static final Map<Shape, StoppedNode> NODES = new EnumMap<>(Shape.class);
 
     @BeforeAll
     static void stopNodes() throws Exception {
-        room = new TmpfsDirectory();
+        tmpfsDirectory = new TmpfsDirectory();
         for (Shape shape : Shape.values()) {
-            NODES.put(shape, new StoppedNode(shape, room.path().resolve(shape.name())));
+            NODES.put(shape, new StoppedNode(shape, tmpfsDirectory.path().resolve(shape.name())));
         }
     }
 
     @AfterAll
     static void leave() throws IOException {
-        room.close();
+        tmpfsDirectory.close();
     }
 
     @Test
-    void shouldKeepItsDataOrRefuseWhenBytesAreNotWhatWasWritten() {
+    void shouldKeepDataOrRefuseToStartWhenBytesAreCorrupt() {
         Map<Shape, DamageTrial> trials = new EnumMap<>(Shape.class);
-        NODES.forEach((shape, node) -> trials.put(shape, new DamageTrial(node, room.path())));
+        NODES.forEach((shape, node) -> trials.put(shape, new DamageTrial(node, tmpfsDirectory.path())));
         Campaign.of("damaged bytes", 250, 20_000).forEachSeed(seed -> {
             Random random = random(seed);
             Shape shape = Shape.values()[random.nextInt(Shape.values().length)];

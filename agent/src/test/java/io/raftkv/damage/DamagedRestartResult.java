@@ -37,11 +37,11 @@ record DamagedRestartResult(
     static DamagedRestartResult of(Path data, String... settings) throws Exception {
         try (PreparedNode prepared = new StartingNode(data, StoppedNode.NODE_ID, settings).start()) {
             TermReadResult term = new JraftFiles(new LocalDisk(), data.resolve("raft")).readTermAndVote();
-            try (NodeIncarnation life = new NodeIncarnation(prepared, StoppedNode.TERM)) {
+            try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, StoppedNode.TERM)) {
                 return new DamagedRestartResult(
                         Optional.empty(),
-                        life.appliedIndex(),
-                        life.content(),
+                        nodeIncarnation.appliedIndex(),
+                        nodeIncarnation.content(),
                         Optional.of(prepared.identity()),
                         term instanceof TermReadResult.Whole whole ? Optional.of(whole.value()) : Optional.empty(),
                         prepared.snapshot().map(PublishedSnapshot::manifest));

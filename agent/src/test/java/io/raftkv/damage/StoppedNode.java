@@ -61,9 +61,9 @@ final class StoppedNode {
         this.data = data;
         PreparedNode prepared = new StartingNode(data, NODE_ID, "raft.bootstrap=true").start();
         identity = prepared.identity();
-        try (NodeIncarnation life = new NodeIncarnation(prepared, TERM)) {
-            remember(life.members(MEMBERS));
-            liveOn(life, new Random(shape.ordinal()));
+        try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, TERM)) {
+            remember(nodeIncarnation.members(MEMBERS));
+            liveOn(nodeIncarnation, new Random(shape.ordinal()));
         }
         LocalDisk disk = new LocalDisk();
         Files.delete(data.resolve("LOCK"));
@@ -74,28 +74,28 @@ final class StoppedNode {
         });
     }
 
-    private void liveOn(NodeIncarnation life, Random random) throws IOException {
+    private void liveOn(NodeIncarnation nodeIncarnation, Random random) throws IOException {
         if (shape == Shape.SMALL_LOG) {
-            write(life, random, 28);
+            write(nodeIncarnation, random, 28);
             return;
         }
-        write(life, random, 60);
-        publish(life);
-        write(life, random, 60);
-        publish(life);
-        write(life, random, 40);
+        write(nodeIncarnation, random, 60);
+        publish(nodeIncarnation);
+        write(nodeIncarnation, random, 60);
+        publish(nodeIncarnation);
+        write(nodeIncarnation, random, 40);
         if (shape == Shape.COMPACTED_LOG) {
-            life.compact(newestSnapshot() - 5);
+            nodeIncarnation.compact(newestSnapshot() - 5);
         }
     }
 
-    private void publish(NodeIncarnation life) throws IOException {
-        SnapshotManifest manifest = life.snapshot().manifest();
+    private void publish(NodeIncarnation nodeIncarnation) throws IOException {
+        SnapshotManifest manifest = nodeIncarnation.snapshot().manifest();
         manifests.add(manifest);
         snapshots.add(manifest.index());
     }
 
-    private void write(NodeIncarnation life, Random random, int entries) throws IOException {
+    private void write(NodeIncarnation nodeIncarnation, Random random, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             List<Mutation> mutations = new ArrayList<>();
             for (int many = random.nextInt(3); many >= 0; many--) {
@@ -106,7 +106,7 @@ final class StoppedNode {
                                 ? new Mutation.Delete(key)
                                 : new Mutation.Put(key, text(random, length)));
             }
-            remember(life.commit(mutations));
+            remember(nodeIncarnation.commit(mutations));
         }
     }
 
@@ -118,8 +118,8 @@ final class StoppedNode {
         return Bytes.utf8(text.toString());
     }
 
-    private void remember(NodeIncarnation life) {
-        contents.put(life.appliedIndex(), life.content());
+    private void remember(NodeIncarnation nodeIncarnation) {
+        contents.put(nodeIncarnation.appliedIndex(), nodeIncarnation.content());
     }
 
     /** Keys with values and revisions after an entry. */

@@ -18,22 +18,22 @@ import org.junit.jupiter.api.Test;
  * As {@link DamagedFilesTest}, for a log that ends anywhere: all entries before that are there, or the node refuses.
  */
 class TruncatedLogsTest {
-    private TmpfsDirectory room;
+    private TmpfsDirectory tmpfsDirectory;
 
     @BeforeEach
     void enter() throws IOException {
-        room = new TmpfsDirectory();
+        tmpfsDirectory = new TmpfsDirectory();
     }
 
     @AfterEach
     void leave() throws IOException {
-        room.close();
+        tmpfsDirectory.close();
     }
 
     @Test
-    void shouldKeepAPrefixOrRefuseWhereverASmallLogIsCutOff() throws Exception {
+    void shouldKeepPrefixOrRefuseToStartWhenSmallLogIsTruncated() throws Exception {
         StoppedNode node = stopped(Shape.SMALL_LOG);
-        DamageTrial trial = new DamageTrial(node, room.path());
+        DamageTrial trial = new DamageTrial(node, tmpfsDirectory.path());
         int end = (int) node.endOf(node.lastSegment());
         int step = Campaign.scaled(23, 1);
         for (int length = 0; length < end + 100; length += step) {
@@ -44,9 +44,9 @@ class TruncatedLogsTest {
     }
 
     @Test
-    void shouldKeepAPrefixOrRefuseWhereALogOfSeveralSegmentsIsCutOff() throws Exception {
+    void shouldKeepPrefixOrRefuseToStartWhenMultiSegmentLogIsTruncated() throws Exception {
         StoppedNode node = stopped(Shape.WHOLE_LOG);
-        DamageTrial trial = new DamageTrial(node, room.path());
+        DamageTrial trial = new DamageTrial(node, tmpfsDirectory.path());
         List<Path> segments = node.segments();
         Campaign.of("larger log cut off", 40, 2_000).forEachSeed(seed -> {
             Random random = DamagedFilesTest.random(seed);
@@ -57,6 +57,6 @@ class TruncatedLogsTest {
     }
 
     private StoppedNode stopped(Shape shape) throws Exception {
-        return new StoppedNode(shape, room.path().resolve(shape.name()));
+        return new StoppedNode(shape, tmpfsDirectory.path().resolve(shape.name()));
     }
 }

@@ -47,7 +47,8 @@ abstract class DataMovesContract {
         Files.writeString(data.resolve("deep/.er"), "y");
         Files.writeString(data.resolve("LOCK"), "");
         kind = make(data);
-        aside = MovableDataDirectory.asideFor(LocalDataMover.FILES, data, NOW).orElseThrow();
+        aside = MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW)
+                .orElseThrow();
         place = new DataLocation(data, Optional.of(aside), "9f2c");
     }
 
@@ -84,10 +85,10 @@ abstract class DataMovesContract {
 
     /** All that an operation has made where it does not show. */
     final List<String> besideTheData() throws IOException {
-        if (!Files.exists(place.surroundings())) {
+        if (!Files.exists(place.workDirectory())) {
             return List.of();
         }
-        try (Stream<Path> names = Files.list(place.surroundings())) {
+        try (Stream<Path> names = Files.list(place.workDirectory())) {
             return names.filter(path -> !path.equals(data))
                     .map(path -> path.getFileName().toString())
                     .sorted()
@@ -110,7 +111,7 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldPutWhatWasUnpackedInPlaceOfTheOldDataAndKeepThat() throws IOException {
+    void shouldInstallUnpackedDataAndKeepOldData() throws IOException {
         restore(moved());
         assertRestored("at the end");
         assertThat(Files.getOwner(data.resolve("snapshots"))).isEqualTo(Files.getOwner(directory));
@@ -118,13 +119,13 @@ abstract class DataMovesContract {
 
         moved().move(DataMove.TIDY);
         assertThat(besideTheData()).containsExactly("data.backup.20260109-123045");
-        assertThat(MovableDataDirectory.asideFor(LocalDataMover.FILES, data, NOW))
+        assertThat(MovableDataDirectory.setAsidePath(LocalDataMover.FILES, data, NOW))
                 .as("in the same second")
                 .contains(aside.resolveSibling("data.backup.20260109-123045-2"));
     }
 
     @Test
-    void shouldBeAsBeforeWhenItIsTakenBackAndAgain() throws IOException {
+    void shouldRollBackIdempotently() throws IOException {
         restore(moved());
         for (int time = 0; time < 2; time++) {
             takeBack(moved());
@@ -133,7 +134,7 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldKeepWhatAnAgentWroteSinceWhenItIsTakenBack() throws IOException {
+    void shouldKeepDataWrittenAfterRestoreOnRollback() throws IOException {
         restore(moved());
         Files.createDirectory(data.resolve("raft"));
         Files.writeString(data.resolve("written-since"), "y");
@@ -147,7 +148,7 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldLeaveAloneWhatCameIntoBeingMeanwhile() throws IOException {
+    void shouldNotOverwriteDataCreatedBetweenMoves() throws IOException {
         unpack(moved());
         moved().move(DataMove.SET_ASIDE);
         Files.createDirectories(data);
@@ -163,7 +164,7 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldPutTheOldDataBackWhicheverMoveFails() throws IOException {
+    void shouldRollBackWhicheverRenameFails() throws IOException {
         FailingRenames disk;
         for (int rename = 1; ; rename++) {
             disk = new FailingRenames(rename);
@@ -188,7 +189,7 @@ abstract class DataMovesContract {
 
     /** Before each of its renames; then somebody else goes on, or takes it back. */
     @Test
-    void shouldEndRightWhereverItIsKilled() throws IOException {
+    void shouldResumeOrRollBackAfterKillAtAnyRename() throws IOException {
         for (boolean goesOn : List.of(true, false)) {
             FailingRenames disk;
             int rename = 1;
@@ -201,10 +202,10 @@ abstract class DataMovesContract {
                     if (!moved().isUnpacked()) {
                         unpack(moved());
                     }
-                    if (!moved().isInPlace()) {
+                    if (!moved().isInstalled()) {
                         moved().move(DataMove.PUT_IN_PLACE);
                     }
-                    assertThat(moved().isInPlace()).as(when).isTrue();
+                    assertThat(moved().isInstalled()).as(when).isTrue();
                     assertRestored(when);
                 }
                 takeBack(moved());
@@ -215,7 +216,7 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldBeAsBeforeWhereverTakingItBackIsKilled() throws IOException {
+    void shouldCompleteRollbackAfterKillAtAnyRename() throws IOException {
         FailingRenames disk;
         int rename = 1;
         do {
@@ -232,12 +233,12 @@ abstract class DataMovesContract {
 
     /** Its agent may not be allowed to create a directory there; and one that it never used is in nobody's way. */
     @Test
-    void shouldProvideAnEmptyDirectoryForWhoJoinsAsNew() throws IOException {
+    void shouldProvideEmptyDirectoryForRejoiningNode() throws IOException {
         moved().move(DataMove.SET_ASIDE);
         moved().move(DataMove.PROVIDE);
         assertThat(data).isDirectory();
         assertThat(Files.getPosixFilePermissions(data)).isEqualTo(Files.getPosixFilePermissions(aside));
-        assertThat(moved().hasBegunAnew()).isFalse();
+        assertThat(moved().wasOpenedAfterSetAside()).isFalse();
 
         assertThat(moved().move(DataMove.KEEP)).isEmpty();
         moved().move(DataMove.PUT_BACK);
@@ -245,23 +246,23 @@ abstract class DataMovesContract {
     }
 
     @Test
-    void shouldTellWhoHasJoinedAlready() throws IOException {
+    void shouldDetectThatNodeAlreadyRejoined() throws IOException {
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().hasBegunAnew()).as("with its old data").isFalse();
+        assertThat(moved().wasOpenedAfterSetAside()).as("with its old data").isFalse();
         moved().move(DataMove.SET_ASIDE);
         moved().move(DataMove.PROVIDE);
         Files.createDirectory(data.resolve("raft"));
-        assertThat(moved().hasBegunAnew()).isTrue();
+        assertThat(moved().wasOpenedAfterSetAside()).isTrue();
     }
 
     @Test
     void shouldDeleteTheDataOfARemovedMember() throws IOException {
-        Path removed = MovableDataDirectory.asideForRemoved(LocalDataMover.FILES, data, NOW)
+        Path removed = MovableDataDirectory.setAsidePathForRemoved(LocalDataMover.FILES, data, NOW)
                 .orElseThrow();
         place = new DataLocation(data, Optional.of(removed), "9f2c");
         for (int time = 0; time < 2; time++) {
             moved().move(DataMove.DELETE);
-            assertThat(moved().isTaken()).isFalse();
+            assertThat(moved().isOccupied()).isFalse();
             assertThat(removed).doesNotExist();
         }
     }

@@ -34,7 +34,7 @@ final class DataMovesPowerCutTest {
         void setMode(Path path, String mode) {}
 
         @Override
-        void giveToOwnerOf(Path dataDirectory, Path tree) {}
+        void copyOwnership(Path dataDirectory, Path tree) {}
     }
 
     private final class Life {
@@ -60,7 +60,7 @@ final class DataMovesPowerCutTest {
             disk.createDirectories(path.getParent());
             try (DiskFile file = disk.create(path)) {
                 file.write(ByteBuffer.wrap(new byte[] {1}), 0);
-                file.force();
+                file.sync();
             }
             disk.syncDirectory(path.getParent());
         }
@@ -89,7 +89,7 @@ final class DataMovesPowerCutTest {
         }
 
         void requireAside(String when) throws IOException {
-            assertThat(holds(moved.place().aside().orElseThrow()))
+            assertThat(holds(moved.location().aside().orElseThrow()))
                     .as("the old data is aside, %s", when)
                     .isTrue();
         }

@@ -28,7 +28,7 @@ final class LocalDataMoverTest extends DataMovesContract {
     }
 
     @Test
-    void shouldTellNothingChangedFromPutBack() throws IOException {
+    void shouldDistinguishUnchangedFromRolledBack() throws IOException {
         assertThatThrownBy(() -> restore(moved(new FailingRenames(1)))).isInstanceOf(IOException.class);
         moved().move(DataMove.DISCARD);
         assertAsBefore("it could not unpack");
@@ -41,12 +41,12 @@ final class LocalDataMoverTest extends DataMovesContract {
     @Test
     void shouldNotReplaceALink() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), data);
-        assertThatThrownBy(() -> MovableDataDirectory.asideFor(LocalDataMover.FILES, link, NOW))
+        assertThatThrownBy(() -> MovableDataDirectory.setAsidePath(LocalDataMover.FILES, link, NOW))
                 .hasMessageContaining("is a link to " + data.toRealPath());
     }
 
     @Test
-    void shouldRestoreWhereNothingWas() throws IOException {
+    void shouldRestoreIntoMissingDirectory() throws IOException {
         place = new DataLocation(directory.resolve("deep").resolve("fresh"), Optional.empty(), "9f2c");
         restore(moved());
         assertThat(place.data().resolve("snapshots/new")).exists();
@@ -54,7 +54,7 @@ final class LocalDataMoverTest extends DataMovesContract {
 
     /** The lock is one as the agent's, held by this process. */
     @Test
-    void shouldMoveNothingFromUnderAnAgent() throws IOException {
+    void shouldNotMoveDataLockedByAgent() throws IOException {
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
             for (DataMove move :
@@ -70,7 +70,7 @@ final class LocalDataMoverTest extends DataMovesContract {
     }
 
     @Test
-    void shouldDeleteOnlyWhatAnOperationMayDelete() {
+    void shouldRefuseToDeleteDataOfReturningMember() {
         assertThatThrownBy(() -> moved().move(DataMove.DELETE))
                 .as("of a member that comes back")
                 .isInstanceOf(IllegalArgumentException.class);

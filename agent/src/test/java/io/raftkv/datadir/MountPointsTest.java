@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 final class MountPointsTest {
     /** proc(5): optional fields come after the mount point, and blanks in a path are octal. */
     @Test
-    void shouldFindThePlacesWhereSomethingIsMounted() {
+    void shouldParseMountPoints() {
         MountPoints mounts = MountPoints.parse("""
                 36 35 98:0 /mnt1 /var/lib/raftkv rw,noatime master:1 - ext3 /dev/root rw,errors=continue
                 37 35 98:0 / /srv/two\\040words\\134 rw - ext3 /dev/root rw
                 """);
 
-        assertThat(mounts.has(Path.of("/var/lib/raftkv"))).isTrue();
-        assertThat(mounts.has(Path.of("/srv/two words\\"))).isTrue();
-        assertThat(mounts.has(Path.of("/var/lib"))).isFalse();
-        assertThat(mounts.has(Path.of("/mnt1"))).isFalse();
+        assertThat(mounts.contains(Path.of("/var/lib/raftkv"))).isTrue();
+        assertThat(mounts.contains(Path.of("/srv/two words\\"))).isTrue();
+        assertThat(mounts.contains(Path.of("/var/lib"))).isFalse();
+        assertThat(mounts.contains(Path.of("/mnt1"))).isFalse();
     }
 }

@@ -49,7 +49,7 @@ final class MountedDirectoryIT extends DataMovesContract {
 
     /** After a reboot: what is under the mount point is another disk. */
     @Test
-    void shouldNotGoOnWhileItIsNotMounted() throws IOException {
+    void shouldNotContinueWhileVolumeIsUnmounted() throws IOException {
         unpack(moved());
         mount.close();
         try {

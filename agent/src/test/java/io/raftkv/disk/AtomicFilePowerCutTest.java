@@ -25,7 +25,7 @@ class AtomicFilePowerCutTest {
     private static final Path FILE = Path.of("/data/raft/file");
 
     @Test
-    void shouldHoldTheOldContentOrTheNewOneWhole() {
+    void shouldContainCompleteOldOrNewContent() {
         Campaign.of("power cuts of a small file", RUNS, TORTURE_RUNS)
                 .forEachSeed(seed -> new Lives(new Random(seed)).run());
     }

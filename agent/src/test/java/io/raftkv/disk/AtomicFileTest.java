@@ -42,7 +42,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void shouldNotReadWhatAPowerCutWouldTakeBack() throws IOException {
+    void shouldReadOnlyDurableContent() throws IOException {
         for (int operation = 1; operation < 8; operation++) {
             SimulatedDisk disk = diskWithOldContent();
             disk.cutPowerAt(disk.operations() + operation);
@@ -59,7 +59,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void shouldKeepTheOldContentWhenAForceFails() throws IOException {
+    void shouldKeepOldContentWhenFsyncFails() throws IOException {
         SimulatedDisk disk = diskWithOldContent();
         disk.failForceAfter(0);
         assertThatThrownBy(() -> new AtomicFile(disk, FILE).write(NEW)).isInstanceOf(SimulatedDisk.ForceFailed.class);
@@ -80,7 +80,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void shouldMakeDurableADeletionThatAKilledProcessBegan() throws IOException {
+    void shouldSyncDeletionStartedByKilledProcess() throws IOException {
         SimulatedDisk disk = diskWithOldContent();
         disk.delete(FILE);
         disk.kill();

@@ -17,7 +17,7 @@ class LocalDiskTest {
     Path directory;
 
     @Test
-    void shouldTellWhetherSomethingIsThere() throws IOException {
+    void shouldReportWhetherPathExists() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Path dangling = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("nowhere"));
 
@@ -28,7 +28,7 @@ class LocalDiskTest {
 
     /** A start that took a place it cannot look into for an empty one would found beside data. */
     @Test
-    void shouldNotTakeAPlaceThatItCannotLookIntoForAnEmptyOne() throws IOException {
+    void shouldNotTreatInaccessiblePathAsAbsent() throws IOException {
         Path noDirectory = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> disk.exists(noDirectory.resolve("child"))).isInstanceOf(FileSystemException.class);

@@ -49,7 +49,7 @@ final class SimulatedFile implements DiskFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void sync() throws IOException {
         disk.force(this);
     }
 

@@ -39,7 +39,7 @@ class TextFileTest {
     }
 
     @Test
-    void shouldNameTheLineThatIsInAnotherEncoding() {
+    void shouldReportLineWithWrongEncoding() {
         byte[] text = ("a: 1\r\nb: 2\r\n" + "filler: x\n".repeat(20_000) + "city: Zürich\n")
                 .getBytes(Charset.forName("windows-1252"));
         assertThatThrownBy(() -> TextFile.decode("notes.yaml", text))
@@ -50,14 +50,14 @@ class TextFileTest {
     }
 
     @Test
-    void shouldSayThatTheEndIsMissing() {
+    void shouldReportTruncatedLastCharacter() {
         byte[] whole = "Zürich, Genève €".getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> TextFile.decode("notes", Arrays.copyOf(whole, whole.length - 1)))
                 .hasMessageContaining("line 1 is not UTF-8; it ends in the middle of a character");
     }
 
     @Test
-    void shouldRefuseWhatIsNoText() {
+    void shouldRejectBinaryInput() {
         assertThatThrownBy(() -> TextFile.decode("notes", "a\nb".getBytes(StandardCharsets.UTF_16LE)))
                 .hasMessageContaining("line 1 has a zero byte; it looks like UTF-16 without a byte order mark");
         assertThatThrownBy(() -> TextFile.decode("notes.gz", new byte[] {0x1F, (byte) 0x8B, 8, 0}))

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 final class EventDetectorTest {
     private static final long RESERVE = 100;
 
-    private EventDetector conditions = new EventDetector(List.of());
+    private EventDetector eventDetector = new EventDetector(List.of());
 
     @Test
-    void shouldTellOneShortageOfADiskThatHoversAtItsReserve() {
+    void shouldReportOneLowDiskEventForFlappingDisk() {
         List<HistoryEvent> events =
                 minute(second -> room(second, second >= 10 && second < 40 && second % 5 == 0 ? 99 : 101));
 
@@ -30,8 +30,8 @@ final class EventDetectorTest {
     }
 
     @Test
-    void shouldEndAShortageThatAnEarlierProcessHasBegun() {
-        conditions = new EventDetector(
+    void shouldResolveLowDiskEventFromPreviousProcess() {
+        eventDetector = new EventDetector(
                 List.of(HistoryEvent.of(at(-9), HistoryEvent.ROOM_LOW), HistoryEvent.of(at(-8), HistoryEvent.STOPPED)));
 
         assertThat(minute(second -> room(second, 500)))
@@ -40,7 +40,7 @@ final class EventDetectorTest {
     }
 
     @Test
-    void shouldTellWhenAMemberLastAnsweredAndWhenItDoesAgain() {
+    void shouldRecordWhenMemberStopsAndResumesResponding() {
         List<HistoryEvent> events =
                 minute(second -> member(second, second > 10 && second < 30 ? (second - 10) * 1000L : 0L));
 
@@ -51,14 +51,14 @@ final class EventDetectorTest {
     }
 
     @Test
-    void shouldMissAMemberThatHasNeverAnsweredThisLeader() {
+    void shouldReportMemberThatNeverRespondedToThisLeader() {
         assertThat(minute(second -> member(second, null)))
                 .containsExactly(HistoryEvent.of(at(0), HistoryEvent.MEMBER_SILENT, "member", "node2"));
     }
 
     @Test
-    void shouldTellOfDeletedFilesOnceAlsoWhenTheNodeLeavesLater() {
-        List<HistoryEvent> events = minute(second -> conditions.look(
+    void shouldReportDeletedFilesOnceEvenIfNodeLeavesLater() {
+        List<HistoryEvent> events = minute(second -> eventDetector.detect(
                 at(second),
                 List.of(new HealthProblem(second < 9 ? HealthProblem.FILES_MISSING : HealthProblem.FILES_DELETED, "")),
                 () -> null,
@@ -70,12 +70,12 @@ final class EventDetectorTest {
     private List<HistoryEvent> room(int second, long free) {
         List<HealthProblem> problems =
                 free < RESERVE ? List.of(new HealthProblem(HealthProblem.NO_SPACE, "")) : List.of();
-        return conditions.look(at(second), problems, () -> new DiskStats(free, 1000, RESERVE), List.of());
+        return eventDetector.detect(at(second), problems, () -> new DiskStats(free, 1000, RESERVE), List.of());
     }
 
     private List<HistoryEvent> member(int second, Long silentMillis) {
         PeerStats member = new PeerStats("node2", 0L, silentMillis, 0, 0, 0, 0, 0);
-        return conditions.look(at(second), List.of(), () -> null, List.of(member));
+        return eventDetector.detect(at(second), List.of(), () -> null, List.of(member));
     }
 
     private static List<HistoryEvent> minute(IntFunction<List<HistoryEvent>> look) {

@@ -31,26 +31,26 @@ final class HistoryFileTest {
     @TempDir
     private Path directory;
 
-    private HistoryFile past;
+    private HistoryFile historyFile;
 
     @BeforeEach
     void open() throws IOException {
-        past = HistoryFile.toWrite(directory);
+        historyFile = HistoryFile.openForWriting(directory);
     }
 
     @AfterEach
     void close() throws IOException {
-        past.close();
+        historyFile.close();
     }
 
     /** If this fails, the format has changed, and what earlier versions remember is read wrongly. */
     @Test
     void shouldWriteAndReadTheBytesOfVersion1() throws IOException {
-        HistorySample sample = HistorySample.of(START, measure -> measure.ordinal() + 1);
+        HistorySample sample = HistorySample.of(START, historyMetric -> historyMetric.ordinal() + 1);
         HistoryEvent event = HistoryEvent.of(START, HistoryEvent.LEADER_WON, "term", 7);
 
-        past.put(HistoryResolution.MINUTE, sample);
-        past.add(event);
+        historyFile.put(HistoryResolution.MINUTE, sample);
+        historyFile.add(event);
 
         String file = HexFormat.of().formatHex(Files.readAllBytes(directory.resolve("history")));
         assertThat(file).hasSize(2 * 4_765_696);
@@ -65,10 +65,10 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldKeepEightDaysOfMinutesInAFileThatDoesNotGrow() throws IOException {
+    void shouldKeepEightDaysOfMinuteSamplesInFixedSizeFile() throws IOException {
         long size = Files.size(directory.resolve("history"));
         for (int minute = 0; minute < 9 * 1440; minute++) {
-            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
+            historyFile.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
         }
 
         List<HistorySample> kept =
@@ -82,22 +82,23 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldTellTheMinutesThatReachIntoTheTimeAskedFor() throws IOException {
+    void shouldReturnSamplesThatOverlapRequestedRange() throws IOException {
         for (int minute = 0; minute < 5; minute++) {
-            past.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
-            past.add(HistoryEvent.of(minute(minute), HistoryEvent.SNAPSHOT_FAILED));
+            historyFile.put(HistoryResolution.MINUTE, puts(minute(minute), minute));
+            historyFile.add(HistoryEvent.of(minute(minute), HistoryEvent.SNAPSHOT_FAILED));
         }
 
-        HistoryResponse told = past.tell(HistoryResolution.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
+        HistoryResponse told =
+                historyFile.query(HistoryResolution.MINUTE, minute(1).plusSeconds(30), minute(3), minute(5));
 
         assertThat(told.samples()).extracting(HistorySample::time).containsExactly(minute(1), minute(2));
         assertThat(told.events()).extracting(HistoryEvent::time).containsExactly(minute(2));
     }
 
     @Test
-    void shouldLeaveOutADamagedRecordAndNothingElse() throws IOException {
+    void shouldSkipOnlyCorruptRecord() throws IOException {
         for (int minute = 0; minute < 3; minute++) {
-            past.put(HistoryResolution.MINUTE, puts(minute(minute), 5));
+            historyFile.put(HistoryResolution.MINUTE, puts(minute(minute), 5));
         }
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("history").toFile(), "rw")) {
@@ -113,8 +114,8 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldKeepTheHighestFigureThatFitsAndNoNegativeOne() throws IOException {
-        past.put(
+    void shouldClampValuesToUnsigned32BitRange() throws IOException {
+        historyFile.put(
                 HistoryResolution.HOUR,
                 HistorySample.of(START, Map.of(HistoryMetric.PUTS, 1L << 40, HistoryMetric.LOAD_PERCENT, -50L)));
 
@@ -122,13 +123,13 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldForgetTheOldestEventsAlsoAcrossAStart() throws IOException {
+    void shouldEvictOldestEventsAcrossRestart() throws IOException {
         for (int i = 0; i < 4100; i++) {
-            past.add(HistoryEvent.of(START.plusSeconds(i), HistoryEvent.LEADER_WON));
+            historyFile.add(HistoryEvent.of(START.plusSeconds(i), HistoryEvent.LEADER_WON));
         }
-        past.close();
-        past = HistoryFile.toWrite(directory);
-        past.add(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
+        historyFile.close();
+        historyFile = HistoryFile.openForWriting(directory);
+        historyFile.add(HistoryEvent.of(START.plusSeconds(4100), HistoryEvent.STOPPED));
 
         assertThat(all(HistoryResolution.HOUR, START).events())
                 .hasSize(4096)
@@ -137,8 +138,9 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldCutALongReasonBetweenCharactersAndKeepTheRest() throws IOException {
-        past.add(HistoryEvent.of(START, HistoryEvent.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
+    void shouldTruncateLongReasonAtCharacterBoundaryAndKeepOtherDetails() throws IOException {
+        historyFile.add(
+                HistoryEvent.of(START, HistoryEvent.FAILED, "reason", "a=b\nc" + "ü".repeat(300), "exit_code", 70));
 
         Map<String, String> details =
                 all(HistoryResolution.HOUR, START).events().get(0).details();
@@ -148,12 +150,12 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldAddUpTheMinutesOfAnHourHoweverOftenTheyAreWrittenAndTheAgentStarts() throws IOException {
-        SampleRollup first = new SampleRollup(past, START, reading(0, 0, 0));
+    void shouldRollUpMinutesIntoHourAcrossRewritesAndRestarts() throws IOException {
+        SampleRollup first = new SampleRollup(historyFile, START, reading(0, 0, 0));
         first.write(START.plusSeconds(10), reading(10, 3, 100));
         first.write(minute(1), reading(60, 10, 101));
         first.write(minute(1).plusSeconds(20), reading(80, 15, 102));
-        SampleRollup second = new SampleRollup(past, minute(1).plusSeconds(30), reading(0, 0, 0));
+        SampleRollup second = new SampleRollup(historyFile, minute(1).plusSeconds(30), reading(0, 0, 0));
         second.write(minute(2), reading(30, 7, 103));
 
         assertThat(figures(HistoryResolution.MINUTE)).containsExactly(List.of(60L, 10L, 101L), List.of(50L, 12L, 103L));
@@ -161,15 +163,15 @@ final class HistoryFileTest {
     }
 
     @Test
-    void shouldGiveAnHourTheTimesOfItsSlowestMinute() {
+    void shouldUseLatencyOfSlowestMinuteForHour() {
         HistorySample slow = HistorySample.of(START, Map.of(HistoryMetric.PUT_P99_MICROS, 120_000L));
         HistorySample fast = HistorySample.of(minute(1), Map.of(HistoryMetric.PUT_P99_MICROS, 3_000L));
 
-        assertThat(slow.and(fast)).isEqualTo(slow);
+        assertThat(slow.merge(fast)).isEqualTo(slow);
     }
 
-    private List<List<Long>> figures(HistoryResolution step) throws IOException {
-        return all(step, minute(2)).samples().stream()
+    private List<List<Long>> figures(HistoryResolution historyResolution) throws IOException {
+        return all(historyResolution, minute(2)).samples().stream()
                 .map(sample -> List.of(
                         sample.get(HistoryMetric.SECONDS),
                         sample.get(HistoryMetric.PUTS),
@@ -180,15 +182,17 @@ final class HistoryFileTest {
     private static MetricsReading reading(long seconds, long puts, long keys) {
         Map<HistoryMetric, Long> figures = new EnumMap<>(HistoryMetric.class);
         Map<HistoryMetric, HistogramCounts> times = new EnumMap<>(HistoryMetric.class);
-        for (HistoryMetric measure : HistoryMetric.values()) {
-            figures.put(measure, measure == HistoryMetric.PUTS ? puts : measure == HistoryMetric.KEYS ? keys : 0);
-            times.put(measure, HistogramCounts.NONE);
+        for (HistoryMetric historyMetric : HistoryMetric.values()) {
+            figures.put(
+                    historyMetric,
+                    historyMetric == HistoryMetric.PUTS ? puts : historyMetric == HistoryMetric.KEYS ? keys : 0);
+            times.put(historyMetric, HistogramCounts.NONE);
         }
         return new MetricsReading(Duration.ofSeconds(seconds).toNanos(), 0, figures, times, List.of());
     }
 
-    private HistoryResponse all(HistoryResolution step, Instant now) throws IOException {
-        return past.tell(step, Instant.MIN, Instant.MAX, now);
+    private HistoryResponse all(HistoryResolution historyResolution, Instant now) throws IOException {
+        return historyFile.query(historyResolution, Instant.MIN, Instant.MAX, now);
     }
 
     private static HistorySample puts(Instant time, long count) {

@@ -75,7 +75,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldAskForCredentialsExactlyWhereTheContractDoes() throws IOException {
+    void shouldRequireCredentialsExactlyAsSpecified() throws IOException {
         for (var row : CONTRACT.entrySet()) {
             RawClient.Answer answer = send(row.getKey());
             if (row.getValue() == Role.PUBLIC) {
@@ -112,7 +112,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldKeepATokenWithAPrefixFromEverythingButItsKeys() throws IOException {
+    void shouldRestrictPrefixTokenToItsKeys() throws IOException {
         String header = SERVER.tokens.issue(new Grant(Role.WRITE, "other/"));
         for (var row : CONTRACT.entrySet()) {
             boolean open = row.getValue() == Role.PUBLIC || row.getKey().equals("GET /whoami");
@@ -123,7 +123,7 @@ final class AccessControlTest {
 
     /** The follower did not know yet, and learns it while it catches up for the read. */
     @Test
-    void shouldShowNothingToATokenThatWasRevokedWhileItsReadWaited() throws IOException {
+    void shouldRejectReadWhenTokenIsRevokedWhileWaiting() throws IOException {
         try (TestServer behind = new TestServer()) {
             behind.authenticator = Tokens.authenticator(behind.tokens);
             behind.kv.set("k", "written after the revocation");
@@ -140,7 +140,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldStopCheckingNewJwtsOfWhoGuessesButLockNobodyOut() throws IOException {
+    void shouldThrottleJwtGuessingWithoutLockingOutValidClients() throws IOException {
         try (TestServer guessedAt = new TestServer()) {
             guessedAt.authenticator = Tokens.authenticator(guessedAt.tokens);
             guessedAt.start();
@@ -163,7 +163,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldLetTheClusterTokenDoWhatMembersNeedAndNoMore() throws IOException {
+    void shouldRestrictClusterTokenToMemberRoutes() throws IOException {
         for (var row : CONTRACT.entrySet()) {
             int status =
                     send(row.getKey(), "Authorization: Bearer " + CLUSTER_TOKEN).status();
@@ -183,7 +183,7 @@ final class AccessControlTest {
     }
 
     @Test
-    void shouldCloseStatsAndMetricsWhenTheyAreNotPublic() throws IOException {
+    void shouldRequireAuthForNonPublicStatsAndMetrics() throws IOException {
         try (TestServer closed = new TestServer()) {
             closed.authenticator = Tokens.authenticator(closed.tokens);
             closed.publicStats = false;

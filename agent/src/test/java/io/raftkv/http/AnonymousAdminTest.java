@@ -36,7 +36,7 @@ final class AnonymousAdminTest {
     }
 
     @Test
-    void shouldServeWrongCredentialsAsNoneHoweverOftenTheyCome() throws IOException {
+    void shouldTreatInvalidCredentialsAsAnonymousWithoutThrottling() throws IOException {
         for (String header : WITHOUT) {
             assertThat(client.post("/cluster/transfer", "{}", header).status()).isEqualTo(200);
             assertThat(client.get("/whoami", header).json().path("kind").asText())
@@ -79,7 +79,7 @@ final class AnonymousAdminTest {
     }
 
     @Test
-    void shouldStillRefuseAForeignWebPage() throws IOException {
+    void shouldStillRejectCrossOriginRequests() throws IOException {
         String origin = "Origin: https://elsewhere.example";
         for (String header : WITHOUT) {
             assertThat(client.post("/cluster/transfer", "{}", origin, header).status())

@@ -21,7 +21,7 @@ final class ApiDocumentTest {
     private static final Path DOCUMENT = Path.of("docs/api.md");
 
     @Test
-    void shouldListExactlyTheRoutesThereAre() throws IOException {
+    void shouldListExactlyTheExistingRoutes() throws IOException {
         List<String> wanted = AllRoutes.list().stream()
                 .map(route -> String.join(
                         " | ",
@@ -36,7 +36,7 @@ final class ApiDocumentTest {
     }
 
     @Test
-    void shouldDescribeExactlyTheRoutesThereAre() throws IOException {
+    void shouldDescribeExactlyTheExistingRoutes() throws IOException {
         List<String> described = lines().stream()
                 .filter(line -> line.startsWith("### "))
                 .map(line -> line.substring(4))
@@ -48,7 +48,7 @@ final class ApiDocumentTest {
     }
 
     @Test
-    void shouldListExactlyTheErrorsThereAre() throws IOException {
+    void shouldListExactlyTheExistingErrorCodes() throws IOException {
         List<String> listed = rows("## Errors").stream()
                 .map(row -> row.substring(0, row.lastIndexOf(" | ")))
                 .toList();
@@ -60,7 +60,7 @@ final class ApiDocumentTest {
     }
 
     @Test
-    void shouldShowExamplesThatAreJson() throws IOException {
+    void shouldContainValidJsonExamples() throws IOException {
         List<String> examples = new ArrayList<>();
         StringBuilder example = null;
         for (String line : lines()) {

@@ -63,7 +63,7 @@ final class AuditRouteTest {
                 "POST | /admin/lease | {\"holder\":\"h\",\"operation\":\"o\"}",
                 "PUT | /admin/log-level | {\"level\":\"info\"}"
             })
-    void shouldWriteDownEveryChangeOfAnAdministrator(String method, String path, String body) throws IOException {
+    void shouldAuditEveryAdministrativeChange(String method, String path, String body) throws IOException {
         TestServer server = start(new TestServer());
 
         send(server, method, path, body);
@@ -79,7 +79,7 @@ final class AuditRouteTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"GET /admin/lease", "GET /admin/hash", "GET /admin/audit", "PUT /admin/lease", "GET /health"})
-    void shouldNotWriteDownWhatChangesNothing(String request) throws IOException {
+    void shouldNotAuditRequestsWithoutAdministrativeEffect(String request) throws IOException {
         TestServer server = start(new TestServer());
 
         send(server, request.split(" ")[0], request.split(" ")[1], "", "X-Raftkv-Lease: 1");
@@ -89,7 +89,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldSayWhoDidWhatForWhichOperationAndNoMore() throws IOException {
+    void shouldRecordCallerActionAndOperationButNoSecrets() throws IOException {
         TestServer server = new TestServer();
         server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
@@ -118,7 +118,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldTakeOverOnlyWhatIsKnownToBeNoSecret() {
+    void shouldRecordOnlyAllowlistedBodyFields() {
         String body = "{\"node_id\":\"n\",\"token\":\"hunter2\",\"level\":{\"x\":\"hunter2\"},\"addr\":\""
                 + "a".repeat(500) + "\"}";
         assertThat(AuditTarget.of(body.getBytes(StandardCharsets.UTF_8)))
@@ -130,7 +130,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldWriteDownWhoWasTurnedAwayButNotFromWhichKey() throws IOException {
+    void shouldAuditRejectedRequestsWithoutTheKeyName() throws IOException {
         TestServer server = new TestServer();
         server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
@@ -153,7 +153,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldNotLetManyOfOneKindKeepAnythingElseOut() throws IOException {
+    void shouldRateLimitEachKindOfEntrySeparately() throws IOException {
         TestServer server = new TestServer();
         server.authenticator = Tokens.authenticator("the-token-of-the-cluster");
         start(server);
@@ -170,7 +170,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldNameTheNodeThatPassedARequestOnAndWhomItHasItFrom() throws IOException {
+    void shouldRecordForwardingNodeAndOriginalClient() throws IOException {
         TestServer leader = start(new TestServer());
         TestServer follower = start(new TestServer());
         follower.cluster.before =
@@ -191,7 +191,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldBelieveWhoPassedARequestOnOnlyWhereAMemberSaysSo() throws IOException {
+    void shouldTrustForwardingHeadersOnlyFromMembers() throws IOException {
         TestServer leader = new TestServer();
         leader.clusterToken = Optional.of("the-token-of-the-cluster");
         start(leader);
@@ -212,7 +212,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldAnswerTheNewestFirstWithinTheBoundsThatAreAsked() throws IOException {
+    void shouldReturnNewestEntriesFirstWithinRequestedBounds() throws IOException {
         TestServer server = start(new TestServer());
         for (int i = 1; i <= 5; i++) {
             send(server, "POST", "/cluster/remove", "{\"node_id\":\"n" + i + "\"}");
@@ -230,7 +230,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldPassOverALineThatWasCutOffAndBeginANewOneAfterIt() throws IOException {
+    void shouldSkipTruncatedLineAndAppendOnNewLine() throws IOException {
         TestServer server = start(new TestServer());
         send(server, "POST", "/cluster/remove", "{\"node_id\":\"before\"}");
         Files.writeString(file(server), "{\"v\":1,\"time\":\"2026-0", StandardOpenOption.APPEND);
@@ -243,7 +243,7 @@ final class AuditRouteTest {
 
     /** A full disk mostly: what an operator does then is the remedy, and must go on. */
     @Test
-    void shouldGoOnAndSaySoWhenALineCannotBeWritten() throws IOException {
+    void shouldKeepServingAndReportWhenAuditWriteFails() throws IOException {
         TestServer server = start(new TestServer());
         Files.createDirectories(file(server));
 
@@ -258,7 +258,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldBeForItsOwnerOnly() throws IOException {
+    void shouldUseOwnerOnlyPermissions() throws IOException {
         TestServer server = start(new TestServer());
         send(server, "POST", "/cluster/remove", REMOVE);
 
@@ -270,7 +270,7 @@ final class AuditRouteTest {
     }
 
     @Test
-    void shouldKeepNoTrailWhereThatIsSwitchedOff() throws IOException {
+    void shouldWriteNoAuditLogWhenDisabled() throws IOException {
         TestServer server = new TestServer();
         server.audit = new AuditConfig(false, directory.resolve("none"), 1 << 20, 3);
         servers.add(server);

@@ -31,7 +31,7 @@ final class BadInputTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"/", "/nothing", "/keysx", "/cluster", "/cluster/nodes/", "/metrics/x", "//keys/a", "/%6beys"})
-    void shouldAnswer404ForUnknownPaths(String path) throws IOException {
+    void shouldReturn404ForUnknownPaths(String path) throws IOException {
         try (RawClient client = SERVER.client()) {
             RawClient.Answer answer = client.get(path);
             assertThat(answer.status()).isEqualTo(404);
@@ -55,7 +55,7 @@ final class BadInputTest {
                 "TRACE | /keys/a | GET, HEAD, PUT, DELETE",
                 "BREW | /keys/a | GET, HEAD, PUT, DELETE"
             })
-    void shouldAnswer405WithTheMethodsThatThePathTakes(String method, String path, String allow) throws IOException {
+    void shouldReturn405WithAllowHeader(String method, String path, String allow) throws IOException {
         try (RawClient client = SERVER.client()) {
             RawClient.Answer answer = client.request(method, path, null);
             assertThat(answer.status()).isEqualTo(405);
@@ -79,7 +79,7 @@ final class BadInputTest {
                 "/keys/a?consistancy=stale | 'consistancy' | did you mean 'consistency'?",
                 "/cluster/nodes?x=1 | 'x' | accepts none"
             })
-    void shouldNameTheParameterThatIsWrong(String target, String name, String advice) throws IOException {
+    void shouldNameInvalidParameter(String target, String name, String advice) throws IOException {
         try (RawClient client = SERVER.client()) {
             RawClient.Answer answer = client.get(target);
             assertThat(answer.status()).isEqualTo(400);
@@ -88,7 +88,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldAnswer413AtOnceWhenTheAnnouncedBodyIsTooLarge() throws IOException {
+    void shouldReturn413ImmediatelyWhenContentLengthIsTooLarge() throws IOException {
         try (RawClient client = SERVER.client()) {
             // Nothing of the body is sent: the answer must not wait for it.
             client.send("PUT /keys/large HTTP/1.1\r\nHost: x\r\nContent-Length: 67108864\r\n\r\n");
@@ -100,7 +100,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldLetAClientSendAllAndStillReadWhyItWasRefused() throws IOException {
+    void shouldDrainOversizedBodySoClientCanReadError() throws IOException {
         try (RawClient client = SERVER.client()) {
             RawClient.Answer answer = client.request("PUT", "/keys/large", new byte[16 << 20]);
             assertThat(answer.status()).isEqualTo(413);
@@ -111,7 +111,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldAnswer413WhenChunksAddUpToTooMuch() throws IOException {
+    void shouldReturn413WhenChunkedBodyExceedsLimit() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/chunked-large HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             byte[] chunk = new byte[256 << 10];
@@ -126,7 +126,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldTakeChunkedBodiesUpToTheLimit() throws IOException {
+    void shouldAcceptChunkedBodiesUpToTheLimit() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/chunked HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                     + "5\r\nhello\r\n7\r\n, world\r\n0\r\n\r\n");
@@ -147,7 +147,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldStoreNothingOfATruncatedBody() throws IOException {
+    void shouldNotStoreTruncatedBody() throws IOException {
         int before = SERVER.kv.writes;
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/truncated HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n12345");
@@ -164,7 +164,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldStoreNothingOfAChunkedBodyThatIsCutAnywhere() throws IOException {
+    void shouldNotStoreChunkedBodyTruncatedAtAnyOffset() throws IOException {
         String request = "PUT /keys/cut HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                 + "4\r\nnine\r\n5\r\n byte\r\n0\r\n\r\n";
         int before = SERVER.kv.writes;
@@ -184,7 +184,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldDeleteNothingWhenTheBodyOfADeleteIsCut() throws IOException {
+    void shouldNotDeleteWhenRequestBodyIsTruncated() throws IOException {
         SERVER.kv.set("kept", "x");
         try (RawClient client = SERVER.client()) {
             client.send("DELETE /keys/kept HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nno");
@@ -238,7 +238,7 @@ final class BadInputTest {
                 "GET /keys/a HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n",
                 "\u0016\u0003\u0001\u0002\u0000\u0001\u0000\r\n\r\n"
             })
-    void shouldAnswerJsonAlsoToWhatIsNoHttp(String bytes) throws IOException {
+    void shouldReturnJsonErrorForMalformedHttp(String bytes) throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send(bytes);
             RawClient.Answer answer = client.answer(false);
@@ -249,7 +249,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldAnswerPipelinedRequestsInOrder() throws IOException {
+    void shouldRespondToPipelinedRequestsInOrder() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/p HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\n1"
                     + "GET /keys/p HTTP/1.1\r\nHost: x\r\n\r\n"
@@ -273,7 +273,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldAskForTheBodyOnlyWhenItIsWanted() throws IOException {
+    void shouldSend100ContinueOnlyForAcceptableBody() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("PUT /keys/expect HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nExpect: 100-continue\r\n\r\n");
             assertThat(client.statusLine()).contains("100");
@@ -288,7 +288,7 @@ final class BadInputTest {
     }
 
     @Test
-    void shouldNotStorePartsOfValues() throws IOException {
+    void shouldRejectPutWithContentRange() throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/part", "x", "Content-Range: bytes 0-0/5")
                             .status())

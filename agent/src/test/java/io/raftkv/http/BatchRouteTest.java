@@ -30,7 +30,7 @@ final class BatchRouteTest {
     }
 
     @Test
-    void shouldCarryOutAllOperationsAndReportEach() throws IOException {
+    void shouldApplyAllOperationsAndReportEachResult() throws IOException {
         server.kv.set("old", "x");
         RawClient.Answer answer = batch("""
                 {"operations":[
@@ -50,7 +50,7 @@ final class BatchRouteTest {
     }
 
     @Test
-    void shouldTakeEncodingsAsPeopleSpellThem() throws IOException {
+    void shouldAcceptCommonSpellingsOfEncodings() throws IOException {
         batch("""
                 {"operations":[{"op":"put","key":"YQ==","key_encoding":"Base64","value":"b","encoding":"UTF-8"}]}""");
 
@@ -58,7 +58,7 @@ final class BatchRouteTest {
     }
 
     @Test
-    void shouldAskWhetherAKeyExistsOrHasAValueAndShowTheOneThatFailed() throws IOException {
+    void shouldCheckExistsAndValueConditionsAndReportFailedCondition() throws IOException {
         server.kv.set("owner", "ada");
         String conditions = """
                 {"conditions":[{"key":"owner","exists":true},{"key":"new","exists":false},{"key":"owner","value":"%s"}],
@@ -87,7 +87,7 @@ final class BatchRouteTest {
 
     @ParameterizedTest
     @CsvSource({"ada, 200", "bob, 412"})
-    void shouldCompareAValueAgainThatWasWrittenSinceItWasRead(String meanwhile, int status) throws IOException {
+    void shouldRecheckValueConditionAfterConcurrentWrite(String meanwhile, int status) throws IOException {
         server.kv.set("owner", "ada");
         server.kv.beforeWrites = () -> {
             server.kv.beforeWrites = server.kv.before;
@@ -113,7 +113,7 @@ final class BatchRouteTest {
     }
 
     @Test
-    void shouldTakeRevisionZeroForAbsent() throws IOException {
+    void shouldTreatRevisionZeroAsAbsent() throws IOException {
         String create =
                 "{\"conditions\":[{\"key\":\"k\",\"revision\":0}],\"operations\":[{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}]}";
         assertThat(batch(create).status()).isEqualTo(200);
@@ -146,7 +146,7 @@ final class BatchRouteTest {
                 "{\"conditions\":[{\"key\":\"a\",\"revision\":-1}]} | conditions[0].revision",
                 "{\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"b\"}]} x | JSON"
             })
-    void shouldSayWhatIsWrongWithABatch(String body, String advice) throws IOException {
+    void shouldRejectInvalidBatchWithReason(String body, String advice) throws IOException {
         RawClient.Answer answer = batch(body);
         assertThat(answer.status()).as(answer.text()).isEqualTo(400);
         assertThat(answer.json().path("error").asText()).contains(advice);
@@ -154,7 +154,7 @@ final class BatchRouteTest {
     }
 
     @Test
-    void shouldLimitKeysAlsoInBatches() throws IOException {
+    void shouldEnforceKeySizeLimitInBatches() throws IOException {
         String key = "k".repeat(5000);
         assertThat(batch("{\"operations\":[{\"op\":\"delete\",\"key\":\"" + key + "\"}]}")
                         .status())

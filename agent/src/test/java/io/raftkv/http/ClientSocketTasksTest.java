@@ -57,7 +57,7 @@ final class ClientSocketTasksTest {
     }
 
     @Test
-    void shouldRunInOrderOnOneThreadThatIsNotTheCallers() throws InterruptedException {
+    void shouldRunTasksInOrderOnOneSeparateThread() throws InterruptedException {
         List<Thread> threads = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 1000; i++) {
             String task = String.valueOf(i);
@@ -74,7 +74,7 @@ final class ClientSocketTasksTest {
     }
 
     @Test
-    void shouldServeThoseBehindATaskThatFailsAndReportWhatConcernsTheProcess() throws Exception {
+    void shouldContinueAfterFailedTaskAndReportFatalErrors() throws Exception {
         List<Throwable> reported = new CopyOnWriteArrayList<>();
         socket.execute(() -> Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> reported.add(e)));
         socket.execute(() -> {
@@ -92,7 +92,7 @@ final class ClientSocketTasksTest {
     }
 
     @Test
-    void shouldRunATaskSoonOnlyInsideAnother() throws InterruptedException {
+    void shouldRunTaskInlineOnlyInsideAnotherTask() throws InterruptedException {
         socket.execute(() -> {
             socket.executeSoon(() -> ran.add("inside"));
             ran.add("outside");
@@ -110,7 +110,7 @@ final class ClientSocketTasksTest {
     }
 
     @Test
-    void shouldRunATaskThatComesAfterTheServerStopped() throws Exception {
+    void shouldRunTaskSubmittedAfterServerStopped() throws Exception {
         server.stop();
         socket.execute(() -> ran.add("late"));
 

@@ -29,7 +29,7 @@ final class ClientSocketTest {
     }
 
     @Test
-    void shouldServeOneRequestAfterTheOther() throws IOException {
+    void shouldServeSequentialRequests() throws IOException {
         server.kv.before = () -> CompletableFuture.runAsync(() -> {});
         try (RawClient client = server.client()) {
             for (int i = 0; i < 500; i++) {
@@ -40,7 +40,7 @@ final class ClientSocketTest {
     }
 
     @Test
-    void shouldServeARequestThatCameWhileTheLastOneWasBeingServed() throws IOException {
+    void shouldServeRequestThatArrivesDuringPreviousRequest() throws IOException {
         for (int i = 0; i < 100; i++) {
             CompletableFuture<Void> held = new CompletableFuture<>();
             server.kv.before = () -> held;
@@ -69,7 +69,7 @@ final class ClientSocketTest {
     }
 
     @Test
-    void shouldAnswerAClientThatWillSendNothingMore() throws IOException {
+    void shouldRespondOnHalfClosedConnection() throws IOException {
         CompletableFuture<Void> held = new CompletableFuture<>();
         server.kv.before = () -> held;
         try (RawClient client = server.client()) {
@@ -82,7 +82,7 @@ final class ClientSocketTest {
     }
 
     @Test
-    void shouldTakeABodyThatComesLaterAndIsLargerThanAnyBuffer() throws IOException {
+    void shouldAcceptDelayedBodyLargerThanBuffers() throws IOException {
         String large = "0123456789".repeat(50_000);
         try (RawClient client = server.client()) {
             for (int i = 0; i < 3; i++) {

@@ -38,7 +38,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldShowMembersAndLeaderAsTheRunbookReadsThem() throws IOException {
+    void shouldReturnMembersAndLeaderInRunbookFormat() throws IOException {
         JsonNode nodes = json("/cluster/nodes");
         assertThat(nodes.at("/nodes/0/id").asText()).isEqualTo("node1");
         assertThat(nodes.at("/nodes/0/suffrage").asText()).isEqualTo("Voter");
@@ -49,7 +49,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldShowWhatIsInForceAndWhereItComesFrom() throws IOException {
+    void shouldShowEffectiveSettingsAndTheirSources() throws IOException {
         server.close();
         server = new TestServer();
         server.settings = List.of(
@@ -68,7 +68,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldEndEveryJsonAnswerAsALineSoThatLoopsOfCurlStayReadable() throws IOException {
+    void shouldEndEveryJsonResponseWithNewline() throws IOException {
         for (String path : List.of("/cluster/leader", "/health", "/stats", "/no/such/path")) {
             try (RawClient client = server.client()) {
                 assertThat(client.get(path).text()).endsWith("}\n").containsOnlyOnce("\n");
@@ -77,7 +77,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldPassMembershipChangesOn() throws IOException {
+    void shouldDelegateMembershipChanges() throws IOException {
         assertThat(post("/cluster/join", "{\"node_id\":\"node4\",\"addr\":\"node4:7000\",\"auto\":true,\"newer\":1}"))
                 .isEqualTo(200);
         assertThat(server.cluster.lastRequest)
@@ -102,13 +102,13 @@ final class ClusterAndNodeRouteTest {
                 "/cluster/transfer | {\"node\":\"n\"}",
                 "/cluster/hello | {}"
             })
-    void shouldNotGuessWhatAMembershipChangeMeans(String path, String body) throws IOException {
+    void shouldRejectMalformedMembershipChange(String path, String body) throws IOException {
         assertThat(post(path, body)).isEqualTo(400);
         assertThat(server.cluster.lastRequest).isNull();
     }
 
     @Test
-    void shouldTellWhyARemovalIsRefused() throws IOException {
+    void shouldExplainRejectedRemoval() throws IOException {
         server.cluster.before = () -> CompletableFuture.failedFuture(
                 new ApiException(ErrorCode.QUORUM_AT_RISK, "2 of 3 voters are up; without node2 1 of 2 would be"));
         try (RawClient client = server.client()) {
@@ -120,7 +120,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldAnswerTheRunbooksSnapshotCall() throws IOException {
+    void shouldServeRunbookSnapshotRequest() throws IOException {
         try (RawClient client = server.client()) {
             RawClient.Answer answer = client.request("POST", "/admin/snapshot", null);
             assertThat(answer.status()).isEqualTo(200);
@@ -165,7 +165,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldTellHealthyFromReady() throws IOException {
+    void shouldDistinguishHealthFromReadiness() throws IOException {
         server.node.health = () -> HealthResponse.of("degraded", "node1", List.of(NO_LEADER), null);
         server.node.ready = () -> HealthResponse.of("not ready", "node1", List.of(NO_LEADER), null);
         try (RawClient client = server.client()) {
@@ -180,7 +180,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldAnswerHealthWhenTheNodeHangs() throws IOException {
+    void shouldRespondToHealthCheckWhenNodeHangs() throws IOException {
         CountDownLatch never = new CountDownLatch(1);
         server.node.health = () -> {
             awaitUninterruptibly(never);
@@ -198,7 +198,7 @@ final class ClusterAndNodeRouteTest {
     }
 
     @Test
-    void shouldSurviveANodeThatFailsInItsHealthCheck() throws IOException {
+    void shouldReportDegradedWhenHealthCheckThrows() throws IOException {
         server.node.health = () -> {
             throw new IllegalStateException("disk");
         };

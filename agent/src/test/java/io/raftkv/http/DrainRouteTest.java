@@ -24,7 +24,7 @@ final class DrainRouteTest {
     }
 
     @Test
-    void shouldAnswerADrainOnlyAfterTheRequestsThatWereUnderWay() throws Exception {
+    void shouldCompleteDrainOnlyAfterInFlightRequests() throws Exception {
         CompletableFuture<Void> held = new CompletableFuture<>();
         server.kv.before = () -> held;
         CompletableFuture<Integer> read = CompletableFuture.supplyAsync(() -> status("GET", "/keys/slow"));
@@ -51,7 +51,7 @@ final class DrainRouteTest {
     }
 
     @Test
-    void shouldLetANodeServeAgain() throws IOException {
+    void shouldResumeServingAfterUndrain() throws IOException {
         text("POST", "/admin/drain");
         JsonNode answer = Json.mapper().readTree(text("POST", "/admin/undrain"));
 

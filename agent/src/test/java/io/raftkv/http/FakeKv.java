@@ -50,31 +50,31 @@ public final class FakeKv implements KvService, WatchBackend {
     volatile Optional<WatchHub> watches = Optional.empty();
 
     @Override
-    public Optional<ApiException> refusal() {
+    public Optional<ApiException> rejection() {
         return refusal;
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return true;
     }
 
     @Override
-    public CompletableFuture<Long> confirm() {
+    public CompletableFuture<Long> awaitReadIndex() {
         rounds.incrementAndGet();
         return before.get().thenApply(ignored -> 0L);
     }
 
     @Override
-    public CompletableFuture<Long> promptLeader() {
-        return confirm();
+    public CompletableFuture<Long> pollCommitIndex() {
+        return awaitReadIndex();
     }
 
     @Override
-    public CompletableFuture<RangeContents> content(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean withValues, int keysMax, long bytesMax) {
         ListPage page = page(new ListQuery(range, false, keysMax, withValues, bytesMax));
         List<KeyChangeEvent> keys = page.items().stream()
-                .map(item -> KeyChangeEvent.present(item.key(), item.revision(), item.value()))
+                .map(item -> KeyChangeEvent.initial(item.key(), item.revision(), item.value()))
                 .toList();
         return CompletableFuture.completedFuture(new RangeContents(page.revision(), keys, !page.hasMore()));
     }
@@ -119,7 +119,7 @@ public final class FakeKv implements KvService, WatchBackend {
     /** As a snapshot from the leader does it: nobody hears how the key got this value. */
     synchronized void install(String key, String value) {
         values.put(Bytes.utf8(key), new StoredValue(++revision, Bytes.utf8(value)));
-        watches.ifPresent(present -> present.replaced(header()));
+        watches.ifPresent(present -> present.onStateReplaced(header()));
     }
 
     private StateHeader header() {
@@ -161,16 +161,16 @@ public final class FakeKv implements KvService, WatchBackend {
                 results.add(new MutationResult(0, existed));
             }
         }
-        watches.ifPresent(present -> present.applied(trail, header()));
+        watches.ifPresent(present -> present.onApplied(trail, header()));
         return new CommandResult.Written(revision, results);
     }
 
     /** The service clock stands at 0. */
-    private static KeyExpiry end(ExpiryPolicy lifetime) {
-        if (lifetime instanceof ExpiryPolicy.Session session) {
-            return KeyExpiry.with(session.id());
+    private static KeyExpiry end(ExpiryPolicy expiryPolicy) {
+        if (expiryPolicy instanceof ExpiryPolicy.Session session) {
+            return KeyExpiry.withSession(session.id());
         }
-        return lifetime instanceof ExpiryPolicy.Ttl ttl ? KeyExpiry.at(ttl.millis()) : null;
+        return expiryPolicy instanceof ExpiryPolicy.Ttl ttl ? KeyExpiry.atDeadline(ttl.millis()) : null;
     }
 
     private synchronized ListPage page(ListQuery query) {

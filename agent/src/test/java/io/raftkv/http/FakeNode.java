@@ -91,7 +91,7 @@ public final class FakeNode implements NodeService {
     }
 
     @Override
-    public OutgoingBackup pastBackup(ReadConsistency consistency) throws IOException {
+    public OutgoingBackup backupFromOldest(ReadConsistency consistency) throws IOException {
         pastBackupConsistency = consistency;
         return backup.call();
     }

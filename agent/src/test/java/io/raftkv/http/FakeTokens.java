@@ -48,7 +48,7 @@ public final class FakeTokens implements TokenService, TokenStore {
     }
 
     @Override
-    public long changes() {
+    public long changeCount() {
         return changes.get();
     }
 

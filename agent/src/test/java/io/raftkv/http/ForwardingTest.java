@@ -59,7 +59,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldCarryWritesToTheLeaderAndItsAnswerBack() throws IOException {
+    void shouldForwardWritesToLeaderAndRelayResponse() throws IOException {
         try (RawClient client = follower.client()) {
             RawClient.Answer put = client.put("/keys/a%2F..%00b?", "value", "X-Request-ID: r-1");
             assertThat(put.status()).as(put.text()).isEqualTo(201);
@@ -105,7 +105,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldSayNoLeaderWhenItCannotBeReached() throws IOException {
+    void shouldReturnNoLeaderWhenLeaderIsUnreachable() throws IOException {
         int closedPort;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             closedPort = free.getLocalPort();
@@ -123,7 +123,7 @@ final class ForwardingTest {
      * handshake in 300 as an end of file, so the test makes many: the follower retries each put for three seconds.
      */
     @Test
-    void shouldSayNoLeaderWhenTheHandshakeWithItFails() throws Exception {
+    void shouldReturnNoLeaderWhenTlsHandshakeFails() throws Exception {
         follower.close();
         follower = new TestServer().start();
         pointTo(Optional.of(leader.url().replace("http:", "https:")));
@@ -144,7 +144,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldSayOutcomeUnknownWhenTheLeaderIsLostAfterSending() throws Exception {
+    void shouldReturnOutcomeUnknownWhenLeaderIsLostAfterSending() throws Exception {
         try (ServerSocket deaf = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread reader = new Thread(() -> {
                 try (Socket socket = deaf.accept()) {
@@ -185,7 +185,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldCarryWhatADrainedLeaderRefusesToItsSuccessor() throws IOException {
+    void shouldRetryOnNewLeaderWhenDrainedLeaderRejects() throws IOException {
         try (TestServer successor = new TestServer().start();
                 RawClient client = follower.client()) {
             leader.kv.before = () -> {
@@ -228,7 +228,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldNotHideTheLeadersRefusal() throws IOException {
+    void shouldRelayLeaderError() throws IOException {
         leader.kv.before =
                 () -> CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_SPACE, "the disk is full"));
         try (RawClient client = follower.client()) {
@@ -239,7 +239,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldBeCountedByTheRateLimitOfTheNodeThatTheClientSpokeToOnly() throws IOException {
+    void shouldRateLimitOnlyOnTheReceivingNode() throws IOException {
         limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
         try (RawClient client = follower.client();
                 RawClient direct = leader.client()) {
@@ -252,7 +252,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldNotBelieveAClientThatItsRequestWasForwarded() throws IOException {
+    void shouldIgnoreForgedForwardingHeader() throws IOException {
         limitTheLeader(Optional.of(MEMBERS_TOKEN), Optional.of(MEMBERS_TOKEN));
         String ofOthers = ForwardingMark.of(List.of(new Secret("the token of other members")))
                 .value();
@@ -266,7 +266,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldCountWhatCannotBeProvenUnderTheAddressItCameFrom() throws IOException {
+    void shouldRateLimitUnverifiedForwardedRequestsBySourceAddress() throws IOException {
         for (Optional<String> ofFollower : List.of(Optional.<String>empty(), Optional.of("another token of members"))) {
             limitTheLeader(Optional.of(MEMBERS_TOKEN), ofFollower);
             try (RawClient client = follower.client()) {
@@ -301,7 +301,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void shouldPassCredentialsOn() throws IOException {
+    void shouldForwardCredentials() throws IOException {
         leader.close();
         leader = new TestServer();
         leader.authenticator = Tokens.authenticator();

@@ -31,7 +31,7 @@ final class HistoryRouteTest {
     private Path directory;
 
     @Test
-    void shouldCountKeysAndWhatClientsWereRefused() throws IOException {
+    void shouldCountKeyOperationsAndRejectedRequests() throws IOException {
         try (TestServer server = start();
                 RawClient client = server.client()) {
             client.put("/keys/a", "1");
@@ -46,7 +46,7 @@ final class HistoryRouteTest {
             }
 
             HistorySample all = history(client).samples().stream()
-                    .reduce(HistorySample::and)
+                    .reduce(HistorySample::merge)
                     .orElseThrow();
 
             Map.of(
@@ -59,17 +59,18 @@ final class HistoryRouteTest {
                             HistoryMetric.STARTS, 1L,
                             HistoryMetric.LAG, 5L,
                             HistoryMetric.ROUND_TRIP_MICROS, 200_000L,
-                            HistoryMetric.ROLE, HistoryMetric.LEADS)
-                    .forEach((measure, figure) ->
-                            assertThat(all.get(measure)).as("%s", measure).isEqualTo(figure));
+                            HistoryMetric.ROLE, HistoryMetric.ROLE_LEADER)
+                    .forEach((historyMetric, figure) -> assertThat(all.get(historyMetric))
+                            .as("%s", historyMetric)
+                            .isEqualTo(figure));
             assertThat(all.get(HistoryMetric.PUT_P99_MICROS)).isPositive();
         }
     }
 
     @Test
-    void shouldTellAStopFromAnEndWithoutAWord() throws IOException {
+    void shouldDistinguishCleanShutdownFromCrash() throws IOException {
         Instant start = HistoryResolution.MINUTE.startOf(Instant.now().minus(Duration.ofHours(3)));
-        try (HistoryFile killed = HistoryFile.toWrite(directory)) {
+        try (HistoryFile killed = HistoryFile.openForWriting(directory)) {
             killed.add(HistoryEvent.of(start, HistoryEvent.STARTED, "boot", "another"));
             killed.put(
                     HistoryResolution.MINUTE,
@@ -95,15 +96,16 @@ final class HistoryRouteTest {
     }
 
     @Test
-    void shouldRememberStartsThatFailAlikeOnceAndOutsideOfTheData() throws IOException {
+    void shouldRecordIdenticalStartupFailuresOnceOutsideDataDirectory() throws IOException {
         Path data = Files.createDirectory(directory.resolve("data"));
         for (String reason : List.of("the port is taken", "the port is taken", "the disk is full")) {
-            new HistoryRecorder(data, Optional.empty()).notStarted(AgentExitCode.FAILURE, reason);
-            new HistoryRecorder(data, Optional.of(directory)).notStarted(AgentExitCode.FAILURE, reason);
+            new HistoryRecorder(data, Optional.empty()).recordStartFailure(AgentExitCode.FAILURE, reason);
+            new HistoryRecorder(data, Optional.of(directory)).recordStartFailure(AgentExitCode.FAILURE, reason);
         }
 
-        try (HistoryFile past = HistoryFile.toRead(directory)) {
-            assertThat(past.tell(HistoryResolution.HOUR, Instant.EPOCH, Instant.MAX, Instant.now())
+        try (HistoryFile historyFile = HistoryFile.openForReading(directory)) {
+            assertThat(historyFile
+                            .query(HistoryResolution.HOUR, Instant.EPOCH, Instant.MAX, Instant.now())
                             .events())
                     .extracting(event -> event.details().get("reason"))
                     .containsExactly("the port is taken", "the disk is full");
@@ -112,7 +114,7 @@ final class HistoryRouteTest {
     }
 
     @Test
-    void shouldServeWithoutAHistoryAndSayWhyThereIsNone() throws IOException {
+    void shouldKeepServingAndReportWhyHistoryIsUnavailable() throws IOException {
         Files.createDirectory(directory.resolve("history"));
         try (TestServer server = start();
                 RawClient client = server.client()) {
@@ -123,7 +125,7 @@ final class HistoryRouteTest {
     }
 
     @Test
-    void shouldNameTheParameterThatIsWrong() throws IOException {
+    void shouldNameInvalidParameter() throws IOException {
         try (TestServer server = start();
                 RawClient client = server.client()) {
             assertThat(client.get("/admin/history?step=day").text()).contains("'step' must be minute or hour");

@@ -67,7 +67,7 @@ final class KeyEncodingRouteTest {
 
     @ParameterizedTest
     @MethodSource("odd")
-    void shouldTakeTheDecodedBytesAsTheKey(String target, Bytes key) throws IOException {
+    void shouldUseDecodedBytesAsKey(String target, Bytes key) throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/" + target, target).status()).isEqualTo(201);
             assertThat(SERVER.kv.find(key))
@@ -82,7 +82,7 @@ final class KeyEncodingRouteTest {
     }
 
     @Test
-    void shouldKeepEverySingleByteApart() throws IOException {
+    void shouldDistinguishEveryByteValue() throws IOException {
         try (RawClient client = SERVER.client()) {
             for (int i = 0; i < 256; i++) {
                 String target = String.format("/keys/byte-%%%02x", i);
@@ -97,7 +97,7 @@ final class KeyEncodingRouteTest {
     }
 
     @Test
-    void shouldTakeUnencodedUtf8() throws IOException {
+    void shouldAcceptUnencodedUtf8() throws IOException {
         try (RawClient client = SERVER.client()) {
             // As curl sends it when somebody types the letter.
             client.send("PUT /keys/caf\u00c3\u00a9 HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx");
@@ -136,7 +136,7 @@ final class KeyEncodingRouteTest {
     }
 
     @Test
-    void shouldTakeKeysUpToTheLimitInAnySpelling() throws IOException {
+    void shouldAcceptKeysUpToTheLimitInAnyEncoding() throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/" + "k".repeat(4096), "x").status()).isEqualTo(201);
             assertThat(client.put("/keys/" + "%6b".repeat(4096), "y").status()).isEqualTo(201);
@@ -148,7 +148,7 @@ final class KeyEncodingRouteTest {
     }
 
     @Test
-    void shouldAnswer413AlsoToTargetsThatNobodyWouldBuffer() throws IOException {
+    void shouldReturn413ForOversizedRequestTarget() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.send("GET /keys/" + "k".repeat(100_000) + " HTTP/1.1\r\nHost: x\r\n\r\n");
             RawClient.Answer answer = client.answer(false);
@@ -158,7 +158,7 @@ final class KeyEncodingRouteTest {
     }
 
     @Test
-    void shouldTakeAbsoluteTargets() throws IOException {
+    void shouldAcceptAbsoluteFormTargets() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.put("/keys/absolute/../form", "x");
             assertThat(client.get("http://localhost/keys/absolute/../form").text())

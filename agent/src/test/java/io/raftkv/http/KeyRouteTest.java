@@ -55,7 +55,7 @@ final class KeyRouteTest {
     }
 
     @Test
-    void shouldLetNoProxyAnswerInItsPlace() throws IOException {
+    void shouldPreventProxyCaching() throws IOException {
         try (RawClient client = SERVER.client()) {
             String revision = client.put("/keys/cached", "x").header("ETag");
             RawClient.Answer unchanged = client.get("/keys/cached", "If-None-Match: " + revision);
@@ -69,7 +69,7 @@ final class KeyRouteTest {
     }
 
     @Test
-    void shouldAnswerHeadLikeGetWithoutTheValue() throws IOException {
+    void shouldRespondToHeadLikeGetWithoutBody() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.put("/keys/head", "12345");
             RawClient.Answer head = client.request("HEAD", "/keys/head", null);
@@ -81,7 +81,7 @@ final class KeyRouteTest {
     }
 
     @Test
-    void shouldAnswer404ForAnAbsentKeyAndNameTheRequest() throws IOException {
+    void shouldReturn404WithRequestIdForAbsentKey() throws IOException {
         try (RawClient client = SERVER.client()) {
             RawClient.Answer answer = client.get("/keys/absent", "X-Request-ID: abc-1");
             assertThat(answer.status()).isEqualTo(404);
@@ -93,7 +93,7 @@ final class KeyRouteTest {
     }
 
     @Test
-    void shouldDeleteAndSay204AlsoWhenAbsent() throws IOException {
+    void shouldReturn204OnDeleteEvenIfKeyIsAbsent() throws IOException {
         try (RawClient client = SERVER.client()) {
             client.put("/keys/gone", "x");
             assertThat(client.request("DELETE", "/keys/gone", null).status()).isEqualTo(204);

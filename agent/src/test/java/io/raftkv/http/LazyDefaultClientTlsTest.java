@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 final class LazyDefaultClientTlsTest {
     @Test
-    void shouldBeReadyForAMemberWithTls() throws Exception {
+    void shouldSupportConnectingToTlsMember() throws Exception {
         LazyDefaultClientTls tls = new LazyDefaultClientTls();
         tls.start();
 

@@ -28,7 +28,7 @@ final class LeaseRouteTest {
     }
 
     @Test
-    void shouldGiveShowRenewAndTakeBackALease() throws IOException {
+    void shouldAcquireShowRenewAndReleaseLease() throws IOException {
         JsonNode given =
                 json("POST", "{\"holder\":\"alice@ops1\",\"operation\":\"node restart --all\",\"take_over\":6}");
         assertThat(given.path("lease").asLong()).isEqualTo(1);
@@ -43,14 +43,14 @@ final class LeaseRouteTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "DELETE"})
-    void shouldNotGuessWhichLeaseIsMeant(String method) throws IOException {
+    void shouldRejectMissingOrInvalidLeaseHeader(String method) throws IOException {
         assertThat(status(method, "/admin/lease", "")).isEqualTo(400);
         assertThat(status(method, "/admin/lease", "", "X-Raftkv-Lease: mine")).isEqualTo(400);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"join", "remove", "promote", "transfer"})
-    void shouldPassTheLeaseOfAChangeOn(String change) throws IOException {
+    void shouldPassLeaseToMembershipChange(String change) throws IOException {
         String body = change.equals("join") ? "{\"node_id\":\"n\",\"addr\":\"n:7000\"}" : "{\"node_id\":\"n\"}";
 
         assertThat(status("POST", "/cluster/" + change, body)).isEqualTo(200);

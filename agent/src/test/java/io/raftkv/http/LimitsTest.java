@@ -26,13 +26,13 @@ final class LimitsTest {
 
     /** One value of 40 MB ended a leader with 256 MB of heap, and then the next leader. */
     @Test
-    void shouldTakeNoBodyThatTheHeapCannotHoldSeveralTimes() {
+    void shouldLimitBodySizeToFractionOfHeap() {
         assertThat(JettySetup.bodyBytesMax(64 << 20, 256 << 20)).isEqualTo(16 << 20);
         assertThat(JettySetup.bodyBytesMax(1 << 20, 64 << 20)).isEqualTo(1 << 20);
     }
 
     @Test
-    void shouldAnswer504WhenAWriteDoesNotComeBack() throws IOException {
+    void shouldReturn504WhenWriteTimesOut() throws IOException {
         try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
                 RawClient client = server.client()) {
             CompletableFuture<Void> late = new CompletableFuture<>();
@@ -50,7 +50,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldNotWaitForABodyThatNeverEnds() throws IOException {
+    void shouldTimeOutIncompleteBody() throws IOException {
         try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
                 RawClient client = server.client()) {
             client.send("PUT /keys/slow HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n12345");
@@ -63,7 +63,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldEndConnectionsThatDripHeaders() throws IOException {
+    void shouldCloseConnectionsThatSendHeadersTooSlowly() throws IOException {
         try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
                 RawClient slow = server.client();
                 RawClient idle = server.client()) {
@@ -77,7 +77,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldLimitTheRateOfOneClientButNotItsProbes() throws IOException {
+    void shouldRateLimitClientExceptHealthChecks() throws IOException {
         try (TestServer server = new TestServer()
                         .limits(1 << 20, 64, Duration.ofSeconds(10), 5)
                         .start();
@@ -144,17 +144,17 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldBoundTheMemoryOfAllBodiesTogether() {
+    void shouldBoundTotalRequestBodyMemory() {
         BodyBudget budget = new BodyBudget(100);
-        assertThat(budget.take(60)).isTrue();
-        assertThat(budget.take(60)).isFalse();
+        assertThat(budget.tryAcquire(60)).isTrue();
+        assertThat(budget.tryAcquire(60)).isFalse();
         assertThat(budget.usedBytes()).isEqualTo(60);
-        budget.giveBack(60);
-        assertThat(budget.take(100)).isTrue();
+        budget.release(60);
+        assertThat(budget.tryAcquire(100)).isTrue();
     }
 
     @Test
-    void shouldNotGrowWithBodiesThatAreTooLarge() throws Exception {
+    void shouldNotBufferOversizedBodies() throws Exception {
         try (TestServer server = new TestServer().start()) {
             List<Thread> senders = new ArrayList<>();
             List<Integer> statuses = java.util.Collections.synchronizedList(new ArrayList<>());

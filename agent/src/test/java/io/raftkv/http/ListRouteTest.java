@@ -29,7 +29,7 @@ final class ListRouteTest {
     }
 
     @Test
-    void shouldListEverythingInOrder() throws IOException {
+    void shouldListAllKeysInOrder() throws IOException {
         JsonNode page = list("");
         assertThat(strings(page)).containsExactly("a", "b/1", "b/2", "b/3", "c");
         assertThat(page.path("count").asInt()).isEqualTo(5);
@@ -67,7 +67,7 @@ final class ListRouteTest {
     }
 
     @Test
-    void shouldRefuseCursorsThatItDidNotMake() throws IOException {
+    void shouldRejectInvalidCursors() throws IOException {
         String cursor = list("?limit=1").path("next_cursor").asText();
         try (RawClient client = server.client()) {
             String cut = cursor.substring(0, cursor.length() - 3);
@@ -91,7 +91,7 @@ final class ListRouteTest {
     }
 
     @Test
-    void shouldShowKeysThatAreNoTextUnambiguously() throws IOException {
+    void shouldEncodeBinaryKeysUnambiguously() throws IOException {
         Bytes key = Bytes.wrap(new byte[] {(byte) 0xff, 'k'});
         server.kv.values.put(key, new StoredValue(99, Bytes.utf8("x")));
         assertThat(strings(list("?start=d"))).containsExactly("%FFk");
@@ -102,7 +102,7 @@ final class ListRouteTest {
     }
 
     @Test
-    void shouldEndAPageOfLargeValuesBySize() throws IOException {
+    void shouldLimitPageSizeInBytes() throws IOException {
         byte[] large = new byte[1 << 20];
         for (int i = 0; i < 30; i++) {
             server.kv.values.put(Bytes.utf8("large" + (char) ('a' + i)), new StoredValue(i + 1, Bytes.wrap(large)));

@@ -35,7 +35,7 @@ final class MetricsRouteTest {
     }
 
     @Test
-    void shouldExposeExactlyTheCatalogue() throws IOException {
+    void shouldExposeExactlyTheCatalogMetrics() throws IOException {
         Scrape scrape = Scrape.of(text());
         Map<String, String> wanted = new TreeMap<>();
         for (MetricsCatalog metric : MetricsCatalog.values()) {
@@ -58,7 +58,7 @@ final class MetricsRouteTest {
     }
 
     @Test
-    void shouldShowTheSameSeriesToBothKindsOfScrapers() throws IOException {
+    void shouldExposeSameSeriesInPrometheusAndOpenMetricsFormats() throws IOException {
         String openMetrics;
         try (RawClient client = server.client()) {
             RawClient.Answer answer = client.get("/metrics", "Accept: application/openmetrics-text; version=1.0.0");
@@ -70,7 +70,7 @@ final class MetricsRouteTest {
     }
 
     @Test
-    void shouldBeginEverySeriesAtZero() throws IOException {
+    void shouldInitializeEverySeriesToZero() throws IOException {
         assertThat(text())
                 .contains("kvstore_http_requests_total{method=\"PUT\",route=\"/keys/{key}\",status=\"5xx\"} 0.0")
                 .contains("kvstore_storage_operations_total{operation=\"get\",status=\"cache_hit\"} 0.0")
@@ -114,7 +114,7 @@ final class MetricsRouteTest {
     }
 
     @Test
-    void shouldShowTheFiguresOfStats() throws IOException {
+    void shouldExposeStatsAsMetrics() throws IOException {
         assertThat(text())
                 .contains("kvstore_storage_keys_total 3.0")
                 .contains("raftkv_wal_segments_total 2.0")
@@ -125,7 +125,7 @@ final class MetricsRouteTest {
     }
 
     @Test
-    void shouldShowWhatIsKnownOfEachMember() throws IOException {
+    void shouldExposePerMemberMetrics() throws IOException {
         assertThat(text())
                 .contains("raftkv_raft_follower_lag_entries{peer=\"node2\"} 5.0")
                 .contains("raftkv_raft_follower_last_contact_seconds{peer=\"node2\"} 1.5")
@@ -143,7 +143,7 @@ final class MetricsRouteTest {
 
     /** The table in the document is this table; a failure prints what it should be. */
     @Test
-    void shouldBeDescribedByTheDocument() throws IOException {
+    void shouldMatchMetricsDocumentation() throws IOException {
         String table = Arrays.stream(MetricsCatalog.values())
                 .map(metric -> "| `" + metric.metric() + "` | "
                         + metric.kind().name().toLowerCase(java.util.Locale.ROOT) + " | "

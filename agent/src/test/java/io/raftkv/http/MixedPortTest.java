@@ -57,7 +57,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldServePipelinedRequestsOfBothKindsWhereverTheyAreCut() throws IOException {
+    void shouldServePipelinedTlsAndPlaintextRequestsSplitAtAnyOffset() throws IOException {
         server.tls = tls(PlaintextMode.ACCEPTED, false);
         server.start();
         for (int cut = 0; cut < PIPELINED.length(); cut++) {
@@ -77,7 +77,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldReadABodyThatIsLongerThanWhatWasLookedAtFirst() throws IOException {
+    void shouldReadBodyLargerThanProtocolDetectionBuffer() throws IOException {
         server.tls = tls(PlaintextMode.USED, true);
         server.start();
         String value = "v".repeat(300_000);
@@ -90,7 +90,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldAnswerPlainRequestsOnceAndServeNoneWhereTheyAreRefused() throws IOException {
+    void shouldSendOneErrorAndServeNothingWhenPlaintextIsRefused() throws IOException {
         server.tls = tls(PlaintextMode.REFUSED, false);
         server.start();
         String large = "PUT /keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n" + "v".repeat(900_000);
@@ -110,7 +110,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldNameTheClientsThatClosingWouldRefuseAndNoOthers() throws IOException {
+    void shouldListOnlyClientsThatSecuredClusterWouldReject() throws IOException {
         changingOver(server, PlaintextMode.ACCEPTED).start();
         try (RawClient plain = server.client();
                 RawClient encrypted = encrypted(server)) {
@@ -136,7 +136,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldNameAClientThatDoesNotKnowTheAuthority() throws IOException {
+    void shouldListClientThatDoesNotTrustTheCa() throws IOException {
         changingOver(server, PlaintextMode.ACCEPTED).start();
         Path other = TestAuthority.put(
                 directory.resolve("other.pem"), TestAuthority.named("other").pem());
@@ -153,22 +153,22 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldKeepTheLatestKinds() throws IOException {
+    void shouldKeepMostRecentInsecureClients() throws IOException {
         changingOver(server, PlaintextMode.ACCEPTED).start();
         try (RawClient client = server.client()) {
-            for (int i = 0; i <= InsecureClientLog.KINDS_MAX; i++) {
+            for (int i = 0; i <= InsecureClientLog.ENTRIES_MAX; i++) {
                 client.get("/version", "User-Agent: steady");
                 client.get("/version", "User-Agent: once/" + i);
             }
         }
 
         assertThat(access().findValuesAsText("program"))
-                .hasSize(InsecureClientLog.KINDS_MAX)
+                .hasSize(InsecureClientLog.ENTRIES_MAX)
                 .contains("steady", "once/2", "once/100");
     }
 
     @Test
-    void shouldForwardByTlsOnceAllHaveItAndShowSecretsOnlyThen() throws IOException {
+    void shouldForwardOverTlsAndSendSecretsOnlyOnceAllNodesSupportTls() throws IOException {
         changingOver(server, PlaintextMode.ACCEPTED).start();
         for (PlaintextMode plain : List.of(PlaintextMode.USED, PlaintextMode.ACCEPTED)) {
             try (TestServer follower = changingOver(new TestServer(), plain).start();
@@ -197,7 +197,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldHaveShakenHandsWithThePossibleNextLeaderOnceItForwards() throws IOException {
+    void shouldWarmUpTlsConnectionToOtherFollowerWhenForwarding() throws IOException {
         changingOver(server, PlaintextMode.ACCEPTED).start();
         try (TestServer next =
                         changingOver(new TestServer(), PlaintextMode.ACCEPTED).start();
@@ -219,7 +219,7 @@ final class MixedPortTest {
     }
 
     @Test
-    void shouldNotListAMemberThatGreetsItWithoutTls() throws IOException {
+    void shouldNotListMemberForPlaintextWarmUpRequest() throws IOException {
         changingOver(server, PlaintextMode.USED).start();
         try (TestServer follower =
                         changingOver(new TestServer(), PlaintextMode.USED).start();

@@ -48,7 +48,7 @@ final class OriginCheckTest {
         "a sandboxed frame or a page without referrer, null, text/plain",
         "another port of the same host, http://node1:3000, text/plain"
     })
-    void shouldLetNoForeignPageWrite(String how, String origin, String type) throws IOException {
+    void shouldRejectCrossOriginWrites(String how, String origin, String type) throws IOException {
         server.start();
 
         for (String request : List.of("POST /batch", "POST /admin/drain", "POST /cluster/remove")) {
@@ -65,7 +65,7 @@ final class OriginCheckTest {
         "a page of the same site, kv.example, https://kv.example, text/plain",
         "that page behind nginx with its defaults, 127.0.0.1:8080, https://kv.example, application/json; charset=utf-8"
     })
-    void shouldLetEverybodyElseWrite(String who, String host, String origin, String type) throws IOException {
+    void shouldAllowWritesFromOtherClients(String who, String host, String origin, String type) throws IOException {
         server.start();
 
         RawClient.Answer answer = send("POST /batch", host, origin, type);
@@ -75,7 +75,7 @@ final class OriginCheckTest {
     }
 
     @Test
-    void shouldRefuseTheJsonThatWebKitSendsWithoutAsking() throws IOException {
+    void shouldRejectJsonThatWebKitSendsWithoutPreflight() throws IOException {
         server.start();
 
         assertThat(send("POST /batch", "127.0.0.1:8080", "https://news.example", "application/json", "no-cors")
@@ -98,7 +98,7 @@ final class OriginCheckTest {
                 "200|Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/131.0.0.0 Safari/537.36",
                 "200|Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0"
             })
-    void shouldKnowWebKitByItsNameWhereItDoesNotTellItsMode(int status, String browser) throws IOException {
+    void shouldDetectWebKitByUserAgentWithoutFetchMode(int status, String browser) throws IOException {
         server.start();
 
         try (RawClient client = server.client()) {
@@ -110,7 +110,7 @@ final class OriginCheckTest {
     }
 
     @Test
-    void shouldAllowNothingWhenABrowserAsksFirst() throws IOException {
+    void shouldRejectCorsPreflight() throws IOException {
         server.start();
 
         RawClient.Answer answer = send("OPTIONS /keys/k", "node1:8080", "https://news.example", null);
@@ -130,7 +130,7 @@ final class OriginCheckTest {
         "127.0.0.1.rebound.example, 403",
         "kv.example.rebound.example, 403"
     })
-    void shouldAnswerOnlyToItsOwnNamesIfItHasSome(String host, int status) throws IOException {
+    void shouldAcceptOnlyConfiguredHostNames(String host, int status) throws IOException {
         server.names = List.of("auto", "kv.example");
         server.start();
 

@@ -73,7 +73,7 @@ final class PreconditionTest {
     }
 
     @Test
-    void shouldTakeAnyRevisionOfAnExistingKeyWithIfMatchStar() throws IOException {
+    void shouldMatchAnyExistingRevisionWithIfMatchStar() throws IOException {
         try (RawClient client = SERVER.client()) {
             assertThat(client.put("/keys/star", "1", "If-Match: *").status()).isEqualTo(412);
             client.put("/keys/star", "1");
@@ -82,7 +82,7 @@ final class PreconditionTest {
     }
 
     @Test
-    void shouldTakeListsAndIgnoreForeignTags() throws IOException {
+    void shouldAcceptTagListsAndIgnoreUnknownTags() throws IOException {
         try (RawClient client = SERVER.client()) {
             String revision = client.put("/keys/list", "1").header("ETag");
             assertThat(client.put("/keys/list", "2", "If-Match: \"abc\", " + revision + " , \"9,9\"")
@@ -115,7 +115,7 @@ final class PreconditionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"0\"", "\"-1\"", "\"01\"", "\"99999999999999999999\"", "\"\""})
-    void shouldNotTakeOtherNumbersForRevisions(String tag) throws IOException {
+    void shouldNotMatchNumbersThatAreNotRevisions(String tag) throws IOException {
         try (RawClient client = SERVER.client()) {
             // Revision 0 means absent in a batch; as an entity tag it is no tag that this server ever sent.
             assertThat(client.put("/keys/never", "1", "If-Match: " + tag).status())
@@ -125,7 +125,7 @@ final class PreconditionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"12", "\"12", "12\"", "W/12", "*, \"1\"", "\"1\" \"2\"", ",", "w/\"1\""})
-    void shouldRefuseWhatIsNoEntityTag(String value) throws IOException {
+    void shouldRejectMalformedEntityTag(String value) throws IOException {
         try (RawClient client = SERVER.client()) {
             for (String header : new String[] {"If-Match", "If-None-Match"}) {
                 RawClient.Answer answer = client.put("/keys/bad", "1", header + ": " + value);
@@ -136,7 +136,7 @@ final class PreconditionTest {
     }
 
     @Test
-    void shouldAnswer304WhenTheClientHasTheValue() throws IOException {
+    void shouldReturn304WhenNotModified() throws IOException {
         try (RawClient client = SERVER.client()) {
             String revision = client.put("/keys/fresh", "1").header("ETag");
             RawClient.Answer answer = client.get("/keys/fresh", "If-None-Match: W/" + revision);

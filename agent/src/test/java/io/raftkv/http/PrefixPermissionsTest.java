@@ -43,7 +43,7 @@ final class PrefixPermissionsTest {
     }
 
     @Test
-    void shouldNotTellWhetherAForeignKeyExists() throws IOException {
+    void shouldNotRevealWhetherForbiddenKeyExists() throws IOException {
         assertThat(refusal(client.get("/keys/wages/a", billing)))
                 .isEqualTo(refusal(client.get("/keys/wages/absent", billing)))
                 .isEqualTo("this token may read only below billing/ or shared/");
@@ -54,7 +54,7 @@ final class PrefixPermissionsTest {
     }
 
     @Test
-    void shouldTakeAnyByteBehindAPrefixAndNoPathTricks() throws IOException {
+    void shouldMatchPrefixBytewiseWithoutPathNormalization() throws IOException {
         for (String key : List.of("billing/", "billing/%00", "billing/%FF%FF", "billing%2Fc", "billing/../wages/a")) {
             assertThat(client.put("/keys/" + key, "x", billing).status())
                     .as(key)
@@ -69,7 +69,7 @@ final class PrefixPermissionsTest {
     }
 
     @Test
-    void shouldRefuseAListThatReachesFurtherAndNeverFilterOne() throws IOException {
+    void shouldRejectListBeyondPrefixInsteadOfFiltering() throws IOException {
         String cursor = client.get("/keys?limit=1", server.tokens.issue(Grant.of(Role.READ)))
                 .json()
                 .path("next_cursor")
@@ -87,7 +87,7 @@ final class PrefixPermissionsTest {
     }
 
     @Test
-    void shouldDoNothingOfABatchWithOneForeignKeyAndNameIt() throws IOException {
+    void shouldRejectWholeBatchAndIdentifyForbiddenKey() throws IOException {
         String own = "{\"op\":\"delete\",\"key\":\"billing/a\"}";
         String readable = "{\"op\":\"delete\",\"key\":\"shared/a\"}";
         String ifForeign = ",\"conditions\":[{\"key\":\"wages/a\",\"revision\":0}]";

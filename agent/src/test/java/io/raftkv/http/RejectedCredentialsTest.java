@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Who is woken because tokens are rejected learns whose, and a flood of them does not flood the log. */
 final class RejectedCredentialsTest {
     @Test
-    void shouldNameAClientInTenSecondsAndCountTheOthers() {
+    void shouldLogOneClientPerTenSecondsAndCountTheRest() {
         Logger logger = (Logger) LoggerFactory.getLogger(AuthFailureLog.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

@@ -60,7 +60,7 @@ final class SessionRouteTest {
     }
 
     @Test
-    void shouldShowHowAKeyEnds() throws IOException {
+    void shouldShowKeyTtlOrSession() throws IOException {
         client = server.start().client();
         client.post("/sessions", "");
         client.put("/keys/a?ttl=1500ms", "v");
@@ -76,7 +76,7 @@ final class SessionRouteTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithALifetimeAndWriteNothing() throws IOException {
+    void shouldRejectInvalidTtlWithoutWriting() throws IOException {
         client = server.start().client();
 
         for (String ttl : List.of("30", "0", "999ms", "367d", "-1s", "", "99999999999999999999d")) {
@@ -98,7 +98,7 @@ final class SessionRouteTest {
     }
 
     @Test
-    void shouldKeepASessionForTheNameThatOpenedIt() throws IOException {
+    void shouldRestrictSessionToItsOwner() throws IOException {
         server.authenticator = Tokens.authenticator(server.tokens);
         client = server.start().client();
         String billing = server.tokens.issue(new Grant(Role.WRITE, "billing/"));
@@ -121,7 +121,7 @@ final class SessionRouteTest {
     }
 
     @Test
-    void shouldLetATokenRenewButNotCloseASessionFromBeforeTheClusterWasClosed() throws IOException {
+    void shouldLetTokenRenewButNotCloseSessionOpenedBeforeAuthWasEnabled() throws IOException {
         server.authenticator = Tokens.authenticator(server.tokens);
         server.anonymousAdmin = true;
         client = server.start().client();

@@ -33,7 +33,7 @@ final class SlowOperationsTest {
     }
 
     @Test
-    void shouldLogTheWorstOfASecondInOneLine() {
+    void shouldLogSlowestOperationOncePerSecond() {
         slow.log(5, () -> "first");
         assertThat(messages()).containsExactly("slow operation first");
 
@@ -49,7 +49,7 @@ final class SlowOperationsTest {
     }
 
     @Test
-    void shouldLogAtOnceAgainAfterAQuietSecond() {
+    void shouldLogImmediatelyAfterQuietSecond() {
         slow.log(5, () -> "first");
         slow.log(5, () -> "second");
         nextSecond.remove().run();

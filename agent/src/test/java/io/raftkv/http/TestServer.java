@@ -49,7 +49,7 @@ public final class TestServer implements AutoCloseable {
             new TlsConfig(false, Optional.empty(), Optional.empty(), Optional.empty(), false, PlaintextMode.REFUSED);
     LoggingConfig log = new LoggingConfig("info", "text", Duration.ofMillis(100), false);
     AuditConfig audit = new AuditConfig(true, freshDirectory(), 1 << 20, 3);
-    public Authenticator authenticator = Authenticator.off(List.of());
+    public Authenticator authenticator = Authenticator.disabled(List.of());
     boolean anonymousAdmin;
     Optional<String> clusterToken = Optional.empty();
     List<EffectiveSetting> settings = List.of();
@@ -67,20 +67,20 @@ public final class TestServer implements AutoCloseable {
 
     private PortCertificates certificates;
     private HttpServer server;
-    private HistoryRecorder chronicle;
+    private HistoryRecorder historyRecorder;
 
     public TestServer start() throws IOException {
         certificates = PortCertificates.watch(config());
         kv.watches = watchLimits.map(chosen -> new WatchHub(kv, kv.revision, chosen));
-        chronicle = new HistoryRecorder(history.orElse(audit.dir()), Optional.empty());
+        historyRecorder = new HistoryRecorder(history.orElse(audit.dir()), Optional.empty());
         server = HttpServer.start(
                 loaded(),
-                new EndpointServices(kv, sessions.service, cluster, leases, tokens, node, kv.watches, chronicle),
+                new EndpointServices(kv, sessions.service, cluster, leases, tokens, node, kv.watches, historyRecorder),
                 authenticator,
                 certificates,
                 metrics);
         if (history.isPresent()) {
-            chronicle.started(Instant.now(), new MetricsSampler(node, cluster, metrics), "1.2.0", 1);
+            historyRecorder.recordStart(Instant.now(), new MetricsSampler(node, cluster, metrics), "1.2.0", 1);
         }
         return this;
     }
@@ -159,7 +159,7 @@ public final class TestServer implements AutoCloseable {
     public void close() {
         if (server != null) {
             server.close();
-            chronicle.stopped("the test is over");
+            historyRecorder.recordStop("the test is over");
             kv.watches.ifPresent(WatchHub::close);
             certificates.close();
         }

@@ -16,7 +16,7 @@ final class TimeLimitTest {
     private static final Duration SHORT = Duration.ofMillis(800);
 
     @Test
-    void shouldHaveNoEffectAfterItAnsweredThatThereIsNone() throws IOException {
+    void shouldNotWriteAfterReportingNoEffect() throws IOException {
         try (TestServer server = new TestServer().limits(1 << 20, 64, SHORT, 0).start();
                 RawClient client = server.client()) {
             server.kv.set("a", "old");
@@ -35,7 +35,7 @@ final class TimeLimitTest {
     }
 
     @Test
-    void shouldNotTakeARequestUnderWayForAnIdleConnection() throws Exception {
+    void shouldNotApplyIdleTimeoutToInFlightRequest() throws Exception {
         try (TestServer server = new TestServer()) {
             server.idleTimeout = Duration.ofMillis(300);
             server.start();

@@ -120,7 +120,7 @@ final class TlsTest {
     }
 
     @Test
-    void shouldAskClientsForACertificateWhenToldTo() throws Exception {
+    void shouldRequireClientCertificateWhenConfigured() throws Exception {
         try (TestServer server = new TestServer()) {
             server.tls = tls("node.pem", "node.key", "ca.pem", true);
             server.start();
@@ -155,7 +155,7 @@ final class TlsTest {
     }
 
     @Test
-    void shouldRefuseToStartOnABadSetUpAndSayWhat() throws Exception {
+    void shouldFailToStartWithReasonOnInvalidTlsConfig() throws Exception {
         Files.writeString(directory.resolve("empty"), "");
         refused(tls("node.pem", "other.key", null, false), "does not belong");
         refused(tls("node.pem", "ec.key", null, false), "does not belong");

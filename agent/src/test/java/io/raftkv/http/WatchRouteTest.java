@@ -108,7 +108,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldSendTheContentAndThenALineForEachCommand() throws IOException {
+    void shouldSendInitialContentThenOneLinePerCommand() throws IOException {
         start();
         client.put("/keys/config/b", "x");
         client.put("/keys/config/a", "1");
@@ -138,7 +138,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldContinueAfterTheRevisionOfAListing() throws IOException {
+    void shouldResumeFromListRevision() throws IOException {
         start();
         client.put("/keys/a", "listed");
         long listed = client.get("/keys").json().path("revision").asLong();
@@ -152,7 +152,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldCarryAnyKeyAndValueAndLeaveOutLargeOnes() throws IOException {
+    void shouldStreamArbitraryKeysAndValuesButOmitLargeValues() throws IOException {
         start();
         WatchClient all = watch("");
         WatchClient one = watch("key=%FF%00");
@@ -198,7 +198,7 @@ final class WatchRouteTest {
                 "/keys/a?wait=1s&consistency=stale | cannot be combined with consistency=stale",
                 "/keys/a?type=html | must be json"
             })
-    void shouldSayWhatIsWrongWithAQuery(String target, String words) throws IOException {
+    void shouldRejectInvalidQueryWithReason(String target, String words) throws IOException {
         start();
         RawClient.Answer answer = client.get(target);
         assertThat(answer.status()).isEqualTo(400);
@@ -207,7 +207,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldRefuseARevisionOutOfReachOrBeginAnew() throws IOException {
+    void shouldRejectOrResetWhenRevisionIsUnavailable() throws IOException {
         start();
         server.kv.set("a", "1");
         server.kv.install("a", "2");
@@ -224,7 +224,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldSendOnePageOfContentAtMost() throws IOException {
+    void shouldLimitInitialContentToOnePage() throws IOException {
         start();
         IntStream.range(0, 10_000).forEach(i -> server.kv.set("k" + i, "v"));
         assertThat(client.get("/watch?initial=true&wait=1s").json().path("changes"))
@@ -238,7 +238,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldAnswerALongPollWithTheFirstChangeOrABookmarkWhenItsTimeIsOver() throws IOException {
+    void shouldEndLongPollWithFirstChangeOrBookmarkOnTimeout() throws IOException {
         server.limits(1 << 20, 64, Duration.ofMillis(100), 0);
         server.idleTimeout = Duration.ofSeconds(1);
         start();
@@ -261,7 +261,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldHoldBackWhatTheReaderOfAKeyKnowsAlready() throws IOException {
+    void shouldBlockKeyReadUntilRevisionChanges() throws IOException {
         start();
         RawClient forKey = waiting("/keys/a?wait=10m&type=json");
         client.put("/keys/a", "{}");
@@ -288,7 +288,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldFreeThePlaceOfAClientThatGoesAwayWithoutWritingToIt() throws IOException {
+    void shouldReleaseSlotOfDisconnectedClientWithoutWriting() throws IOException {
         server.watchLimits = Optional.of(new WatchLimits(0, 1 << 20, Duration.ofHours(1), LONG, LONG));
         start();
         WatchClient watch = watch("");
@@ -304,7 +304,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldAnswerHeadWithoutAStream() throws IOException {
+    void shouldRespondToHeadWithoutStreaming() throws IOException {
         start();
         RawClient.Answer head = client.request("HEAD", "/watch", null);
         assertThat(head.status() + " " + head.header("Content-Type")).isEqualTo("200 application/x-ndjson");
@@ -361,7 +361,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldServeOthersBesideAClientThatDoesNotReadAndTellItWhatItMissed() throws IOException {
+    void shouldIsolateSlowClientAndNotifyItOfMissedChanges() throws IOException {
         start();
         WatchClient slow = watch("");
         WatchClient renewed = watch("initial=true");
@@ -440,7 +440,7 @@ final class WatchRouteTest {
     }
 
     @Test
-    void shouldAnswerAsAnOlderAgentWhenWatchesAreOff() throws IOException {
+    void shouldRespondLikeOlderAgentWhenWatchesAreDisabled() throws IOException {
         server.watchLimits = Optional.empty();
         start();
         assertThat(client.get("/watch").text()).contains("UNKNOWN_PATH", "watch.history is 0");

@@ -18,7 +18,7 @@ final class WriteFailureDetectorTest {
     }
 
     @Test
-    void shouldForgetFailuresWhenNobodyWrites() {
+    void shouldClearFailuresAfterPeriodWithoutWrites() {
         failRepeatedly();
         for (int i = 0; i < WriteFailureDetector.QUIET_CHECKS_MAX; i++) {
             writes.check();
@@ -27,7 +27,7 @@ final class WriteFailureDetectorTest {
     }
 
     @Test
-    void shouldIgnoreTheRefusalsOfADrainedNode() {
+    void shouldIgnoreRejectionsWhileDrained() {
         ready = false;
         failRepeatedly();
         assertThat(writes.problem()).isEmpty();

@@ -58,7 +58,7 @@ class AccessMigrationStagesIT {
     private int written;
 
     @Test
-    void shouldWorkInEachPairOfNeighbouringStagesWhoeverLeads() throws IOException {
+    void shouldServeInEachPairOfAdjacentStagesUnderEitherLeader() throws IOException {
         TestAuthority authority = TestAuthority.named("stages");
         ca = TestAuthority.put(cluster.home().toAbsolutePath().resolve("ca.pem"), authority.pem());
         own = TestAuthority.put(
@@ -70,31 +70,31 @@ class AccessMigrationStagesIT {
                 .map(id -> configure(cluster.joining(id, first), Stage.ABLE))
                 .toList();
         cluster.startTogether();
-        shouldWorkTogether();
+        shouldInteroperate();
 
         // Restarts are what costs time, so the two sides leap over each other. They are always neighbours.
         restart(List.of(first), Stage.CHANGING);
-        shouldWorkTogether();
+        shouldInteroperate();
         restart(others, Stage.CLOSED);
-        shouldWorkTogether();
+        shouldInteroperate();
         assertThat(send(others.get(0), "POST", "/admin/snapshot", "").status()).isEqualTo(200);
         restart(others, Stage.ABLE);
-        shouldWorkTogether();
+        shouldInteroperate();
         restart(List.of(first), Stage.OPEN);
-        shouldWorkTogether();
+        shouldInteroperate();
 
         assertThat(first.getServed("/keys").json().path("keys")).hasSize(written);
-        shouldRememberNewUrlsWhenItStops(others.get(0));
+        shouldPersistNewUrlsOnShutdown(others.get(0));
     }
 
-    private void shouldWorkTogether() throws IOException {
+    private void shouldInteroperate() throws IOException {
         for (TestNode node : cluster.nodes().subList(0, 2)) {
-            shouldServeUnder(node);
-            shouldTreatStrangersAsIn(stages.get(node), node);
+            shouldServeWithLeader(node);
+            shouldHandleInsecureClientsAccordingToStage(stages.get(node), node);
         }
     }
 
-    private void shouldServeUnder(TestNode leader) throws IOException {
+    private void shouldServeWithLeader(TestNode leader) throws IOException {
         Await.that(leader.id() + " leads", SOON, () -> {
             send(leader, "POST", "/cluster/transfer", "{\"node_id\":\"" + leader.id() + "\"}");
             return cluster.awaitLeader() == leader;
@@ -115,7 +115,7 @@ class AccessMigrationStagesIT {
         }
     }
 
-    private void shouldTreatStrangersAsIn(Stage stage, TestNode node) throws IOException {
+    private void shouldHandleInsecureClientsAccordingToStage(Stage stage, TestNode node) throws IOException {
         TestResponse plain = Http.send("GET", "http://127.0.0.1:" + node.httpPort() + "/whoami", null);
         assertThat(plain.status()).as("plain in %s", stage).isEqualTo(stage == Stage.CLOSED ? 400 : 200);
         assertThat(node.get("/whoami").status())
@@ -128,7 +128,7 @@ class AccessMigrationStagesIT {
     }
 
     /** A start asks the members that its snapshot names whether it still is one. */
-    private void shouldRememberNewUrlsWhenItStops(TestNode node) throws IOException {
+    private void shouldPersistNewUrlsOnShutdown(TestNode node) throws IOException {
         assertThat(snapshotManifests(node)).singleElement().asString().contains("https://");
         node.terminate();
         assertThat(snapshotManifests(node)).anyMatch(text -> !text.contains("https://"));

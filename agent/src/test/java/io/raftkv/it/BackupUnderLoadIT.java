@@ -41,7 +41,7 @@ final class BackupUnderLoadIT {
     private int cut;
 
     @Test
-    void shouldBeAbsentOrWholeAndOfOneInstant() throws Exception {
+    void shouldProduceCompleteConsistentBackupOrNone() throws Exception {
         cluster.equip(node -> node.set("storage.snapshot_every", "2000").set("storage.snapshot_min_interval", "1s"));
         cluster.voters(3);
         cluster.awaitLeader();

@@ -52,7 +52,7 @@ class CertificateRotationIT {
     private Path both;
 
     @Test
-    void shouldExchangeCertificatesUnderWritesAndLetNoStrangerIn() throws Exception {
+    void shouldRotateCertificatesUnderLoadAndRejectUntrustedPeers() throws Exception {
         both = put(cluster.home().toAbsolutePath().resolve("both.pem"), first.pem() + second.pem());
         Http.trust(both);
         TestNode node1 = encrypted(cluster.newNode("node1").set("raft.bootstrap", "true"));
@@ -62,20 +62,20 @@ class CertificateRotationIT {
         cluster.startTogether();
 
         shouldLeadAndFollowTheReleasedVersion(node3, node1);
-        shouldLetNoStrangerIn(node1);
+        shouldRejectUntrustedPeers(node1);
 
         AtomicBoolean done = new AtomicBoolean();
         FutureTask<Void> writes = new FutureTask<>(() -> write(node2, done));
         DaemonThreads.start("writes", writes);
         try {
             shouldKeepTheOldFilesWhileNewOnesAreUnusable(node1);
-            shouldMoveToAnotherAuthority(List.of(node1, node2, node3), writes);
+            shouldRotateToNewCa(List.of(node1, node2, node3), writes);
         } finally {
             done.set(true);
         }
         writes.get();
 
-        shouldCallOthersWithTheNewFiles(node1, node2, node3);
+        shouldUseNewCertificatesForOutgoingConnections(node1, node2, node3);
     }
 
     private void shouldLeadAndFollowTheReleasedVersion(TestNode released, TestNode ours) throws IOException {
@@ -90,7 +90,7 @@ class CertificateRotationIT {
         assertThat(ours.data().resolve("raft/tls.p12")).doesNotExist();
     }
 
-    private void shouldLetNoStrangerIn(TestNode node) throws Exception {
+    private void shouldRejectUntrustedPeers(TestNode node) throws Exception {
         String before = standing(node);
         assertThat(isAnswered(node, showing(first.member()))).as("a member").isTrue();
 
@@ -139,7 +139,7 @@ class CertificateRotationIT {
     }
 
     /** The released version has read its CAs at its start, and keeps its certificate. */
-    private void shouldMoveToAnotherAuthority(List<TestNode> nodes, FutureTask<Void> writes) throws IOException {
+    private void shouldRotateToNewCa(List<TestNode> nodes, FutureTask<Void> writes) throws IOException {
         List<TestNode> ours = nodes.subList(0, 2);
         for (TestAuthority signer : List.of(first, second)) {
             IssuedCertificate next = signer.member(-1, 77);
@@ -155,7 +155,7 @@ class CertificateRotationIT {
     }
 
     /** Everything that connects to a restarted node does so anew, and that node knows only the second CA. */
-    private void shouldCallOthersWithTheNewFiles(TestNode leader, TestNode follower, TestNode upgraded)
+    private void shouldUseNewCertificatesForOutgoingConnections(TestNode leader, TestNode follower, TestNode upgraded)
             throws IOException {
         upgraded.kill9();
         publish(upgraded, second.member().pem(), second.pem());

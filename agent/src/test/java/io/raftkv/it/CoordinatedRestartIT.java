@@ -69,7 +69,7 @@ final class CoordinatedRestartIT {
     }
 
     @Test
-    void shouldRestartOldAgentsOneAfterAnotherWhenAllAskAtOnceAlsoWithAccessControl() throws Exception {
+    void shouldSerializeConcurrentRestartsOfOldAgentsWithAuthEnabled() throws Exception {
         cluster.equip(node -> node.set("auth.enabled", "true").setEnvironment("RAFTKV_JWT_SECRET", Tokens.SECRET));
         cluster.equip(node -> node.running(ReleasedAgent.V1_0_0.program()));
         List<Waiting> waiting = new ArrayList<>();
@@ -115,7 +115,7 @@ final class CoordinatedRestartIT {
     }
 
     @Test
-    void shouldLeaveTheOldProcessRunningWhileTheClusterNeedsItOrItsFilesAreGone() throws Exception {
+    void shouldNotRestartNodeThatIsNeededForQuorumOrLostItsFiles() throws Exception {
         cluster.voters(3);
         TestNode down = cluster.awaitFollower().kill9();
         TestNode needed = cluster.awaitFollower();
@@ -136,7 +136,7 @@ final class CoordinatedRestartIT {
     }
 
     @Test
-    void shouldRestartALoneNodeAtOnce() throws Exception {
+    void shouldRestartSingleNodeImmediately() throws Exception {
         Waiting alone = inTurn(cluster.single(), "5m");
 
         Await.that("its turn", SOON, alone::hasItsTurn);

@@ -18,7 +18,7 @@ class DrainIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldTakeTheLeaderOutOfServiceWhileTheOthersServe() throws IOException {
+    void shouldDrainLeaderWhileOtherNodesServe() throws IOException {
         cluster.voters(3);
         TestNode drained = cluster.awaitLeader();
         try (Writer writer = Writer.start(cluster, 2)) {
@@ -55,7 +55,7 @@ class DrainIT {
     }
 
     @Test
-    void shouldDrainALoneNodeAlthoughNobodyElseCanLead() throws IOException {
+    void shouldDrainSingleNodeWithoutLeadershipTransfer() throws IOException {
         TestNode node = cluster.single();
         JsonNode drain = node.post("/admin/drain", "").json();
 

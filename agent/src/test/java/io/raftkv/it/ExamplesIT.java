@@ -73,7 +73,7 @@ final class ExamplesIT {
     }
 
     @Test
-    void shouldFollowAndLockInEveryLanguage() throws IOException {
+    void shouldWatchAndLockInEveryLanguage() throws IOException {
         start();
         TestNode third = cluster.nodes().stream()
                 .filter(node -> !List.of(leader, victim).contains(node))
@@ -88,7 +88,7 @@ final class ExamplesIT {
             followers.add(run(language, String.join(",", scripted, scripted, nodes), "follow", PREFIX));
             contenders.add(lock(language, nodes, SHARED_LOCK));
         }
-        shouldShowWholeBookmarksOnlyAndForgetAllAtAReset(followers);
+        shouldPublishOnlyAtBookmarksAndClearOnReset(followers);
         Run first = awaitHolder(contenders);
         // On the victim, unless the machine was so slow that one has gone on to the next node already.
         Await.that("the others wait", SOON, () -> waitingRequests() >= languages.size() - 1);
@@ -97,14 +97,14 @@ final class ExamplesIT {
 
         Map<Run, FailingNode> cutOff = lockThroughFailingNodes();
         shouldMissNoChange(followers);
-        shouldNotWriteWithAnOldNumber();
+        shouldNotWriteWithStaleFencingToken();
         List<Run> withoutKeys = holdLocksThatVanish();
         // This takes a ttl, which the contenders survive only by renewing elsewhere.
-        shouldFindALockWhoseAnswerWasLostAndStopInTimeWhenCutOff(cutOff);
+        shouldRecoverLockAfterLostResponseAndStopWithinTtlWhenPartitioned(cutOff);
         withoutKeys.forEach(
                 holder -> assertThat(holder.line(1)).as("%s", holder).startsWith("lost "));
-        shouldTakeTurns(first, contenders);
-        shouldEndOnARefusal(followers);
+        shouldHoldLockOneAtATime(first, contenders);
+        shouldExitWhenTokenIsRejected(followers);
     }
 
     private void start() throws IOException {
@@ -162,7 +162,7 @@ final class ExamplesIT {
         };
     }
 
-    private void shouldShowWholeBookmarksOnlyAndForgetAllAtAReset(List<Run> followers) throws IOException {
+    private void shouldPublishOnlyAtBookmarksAndClearOnReset(List<Run> followers) throws IOException {
         for (Run follower : followers) {
             assertThat(follower.copy(0)).as("%s", follower).isEqualTo(Map.of("a", "1"));
             assertThat(follower.copy(1)).as("%s", follower).isEqualTo(Map.of("b", "2"));
@@ -203,7 +203,8 @@ final class ExamplesIT {
         return holders;
     }
 
-    private static void shouldFindALockWhoseAnswerWasLostAndStopInTimeWhenCutOff(Map<Run, FailingNode> holders) {
+    private static void shouldRecoverLockAfterLostResponseAndStopWithinTtlWhenPartitioned(
+            Map<Run, FailingNode> holders) {
         holders.forEach((holder, node) -> {
             assertThat(holder.line(0)).as("%s", holder).isEqualTo("holding " + node.granted);
             assertThat(holder.line(1)).as("%s", holder).startsWith("lost ");
@@ -213,7 +214,7 @@ final class ExamplesIT {
         });
     }
 
-    private void shouldTakeTurns(Run first, List<Run> contenders) throws IOException {
+    private void shouldHoldLockOneAtATime(Run first, List<Run> contenders) throws IOException {
         List<Run> waiting = new ArrayList<>(contenders);
         Run previous = null;
         for (Run holder = first; holder != null; holder = waiting.isEmpty() ? null : awaitHolder(waiting)) {
@@ -234,7 +235,7 @@ final class ExamplesIT {
     }
 
     /** Their sessions live on, so only the number tells them. */
-    private void shouldNotWriteWithAnOldNumber() throws IOException {
+    private void shouldNotWriteWithStaleFencingToken() throws IOException {
         Map<String, Run> holders = new HashMap<>();
         for (Language language : languages) {
             String key = "app/robbed/" + language.name();
@@ -269,7 +270,7 @@ final class ExamplesIT {
         return List.copyOf(holders.values());
     }
 
-    private void shouldEndOnARefusal(List<Run> followers) {
+    private void shouldExitWhenTokenIsRejected(List<Run> followers) {
         new TokenAdministrator(cluster, ADMIN).change("DELETE /admin/tokens?name=app", null);
         for (Run follower : followers) {
             assertThat(follower.exitCode()).as("%s", follower).isEqualTo(1);

@@ -17,7 +17,7 @@ class FastStartIT {
 
     /** Each took a tenth of a start, and a new version of a library may bring it back. */
     @Test
-    void shouldStartWithoutAJmxServerAndWithoutTheLocalesOfTheWorld() throws IOException {
+    void shouldStartWithoutLoadingJmxServerOrCldrLocales() throws IOException {
         Path classes = cluster.home().resolve("classes").toAbsolutePath();
         cluster.equip(node -> node.setEnvironment("JAVA_OPTS", "-Xlog:class+load:file=" + classes));
         TestNode node = cluster.single();

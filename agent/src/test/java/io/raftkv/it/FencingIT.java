@@ -21,7 +21,7 @@ class FencingIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldNotOpenASecondClusterWhenTheFounderLostItsDisk() throws IOException {
+    void shouldNotCreateSecondClusterWhenBootstrapNodeLostItsDisk() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode founder = nodes.get(0);
         assertThat(founder.put("a", "1").status()).isEqualTo(201);
@@ -37,7 +37,7 @@ class FencingIT {
     }
 
     @Test
-    void shouldRefuseAnEmptyDiskUnderAMembersId() {
+    void shouldRejectEmptyDataDirectoryWithExistingMemberId() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
 
@@ -50,7 +50,7 @@ class FencingIT {
     }
 
     @Test
-    void shouldRefuseAnOldCopyOfADataDirectory() {
+    void shouldRejectStaleDataDirectory() {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
         third.terminate();
@@ -84,7 +84,7 @@ class FencingIT {
      * longer. The member that knows this lacks an acknowledged write itself, and together they would be a majority.
      */
     @Test
-    void shouldLoseNothingWhenTheDiskImageOfARunningMemberIsPutBack() throws IOException {
+    void shouldLoseNoWritesWhenMemberIsRevertedToLiveDiskImage() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode first = nodes.get(0);
         TestNode imaged = nodes.get(1);
@@ -137,7 +137,7 @@ class FencingIT {
     }
 
     @Test
-    void shouldSilenceTheNodesOfAnEpochThatWasLeft() throws IOException {
+    void shouldFenceNodesFromPreviousEpoch() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         assertThat(nodes.get(0).put("a", "1").status()).isEqualTo(201);
         Await.that(
@@ -170,7 +170,7 @@ class FencingIT {
     }
 
     @Test
-    void shouldNotBeFencedByWhoeverReachesThePort() throws IOException {
+    void shouldNotBeFencedByUnauthenticatedClient() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         for (TestNode node : nodes) {
             String id = node.json("/version").path("cluster_id").asText();

@@ -25,7 +25,7 @@ final class HangIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldEndItselfWithACodeOfItsOwnAndServeAgainAfterTheNextStart() throws Exception {
+    void shouldExitWithDistinctCodeOnDeadlockAndServeAfterRestart() throws Exception {
         Path trigger = cluster.home().resolve("hang-now");
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")

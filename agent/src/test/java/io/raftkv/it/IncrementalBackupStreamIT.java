@@ -54,7 +54,7 @@ final class IncrementalBackupStreamIT {
     }
 
     @Test
-    void shouldContinueABackupAsLongAsTheLogReachesBack() throws Exception {
+    void shouldServeIncrementalBackupWhileLogIsRetained() throws Exception {
         cluster.equip(with -> with.set("wal.segment_size", "64KiB").set("wal.compaction_margin", "0"));
         node = cluster.single();
         write("a", 20);
@@ -88,7 +88,7 @@ final class IncrementalBackupStreamIT {
         requireRefused(after(parent), "wal.compaction_margin");
         write("e", 100);
         BackupManifest past = backUp("?from=oldest", cluster.home().resolve("past.tar.gz"));
-        assertThat(past.standsAlone()).isTrue();
+        assertThat(past.hasSnapshot()).isTrue();
         assertThat(past.last().index() - past.follows().index()).isGreaterThanOrEqualTo(100);
     }
 

@@ -27,7 +27,7 @@ class JoiningIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldSayThatItIsJoiningUntilSomebodyLetsItIn() throws IOException {
+    void shouldReportJoiningUntilAdmitted() throws IOException {
         TestNode first = cluster.newNode("node1").set("raft.bootstrap", "true");
         TestNode second = cluster.joining("node2", first).launch();
         Await.that(
@@ -45,7 +45,7 @@ class JoiningIT {
 
     /** The leader is due for many snapshots while the first one is on its way, and each would begin it anew. */
     @Test
-    void shouldCatchUpUnderLoadWithASnapshotThatIsLongOnItsWay() throws IOException {
+    void shouldCatchUpUnderLoadDespiteSlowSnapshotTransfer() throws IOException {
         cluster.equip(node -> node.set("storage.snapshot_every", "50")
                 .set("storage.snapshot_min_interval", "1s")
                 .set("wal.segment_size", "256KiB")
@@ -86,7 +86,7 @@ class JoiningIT {
     }
 
     @Test
-    void shouldRefuseTheNodeOfAnotherClusterAndSayWhy() throws IOException {
+    void shouldRejectNodeFromAnotherClusterWithReason() throws IOException {
         TestNode first = cluster.newNode("node1").set("raft.bootstrap", "true").start();
         TestNode other = cluster.newNode("node9").set("raft.bootstrap", "true").start();
         cluster.awaitReady(first);

@@ -82,7 +82,7 @@ class MembershipIT {
 
     /** Nobody writes while one is silent, so that nothing but heartbeats tells. */
     @Test
-    void shouldRefuseARemovalThatWouldStopTheClusterUntilTheSilentVoterIsBack() throws IOException {
+    void shouldRejectRemovalThatRisksQuorumUntilUnreachableVoterReturns() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
         TestNode silent = cluster.awaitFollower().pause();
@@ -128,7 +128,7 @@ class MembershipIT {
     }
 
     @Test
-    void shouldPromoteOnRequestAndHandLeadershipOver() throws IOException {
+    void shouldPromoteOnRequestAndTransferLeadership() throws IOException {
         List<TestNode> nodes = cluster.voters(2);
         TestNode leader = cluster.awaitLeader();
         TestNode third = cluster.joining("node3", leader);
@@ -164,7 +164,7 @@ class MembershipIT {
 
     /** Clients that repeat nothing, on every node. Of writes under way in that moment, the outcome may be unknown. */
     @Test
-    void shouldRefuseNoWriteWhileLeadershipIsHandedOver() throws Exception {
+    void shouldRejectNoWritesDuringLeadershipTransfer() throws Exception {
         List<TestNode> nodes = cluster.voters(3);
         AtomicBoolean enough = new AtomicBoolean();
         Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -201,7 +201,7 @@ class MembershipIT {
 
     /** Who starts without a vote has no reason to stand for election; once it has one, it must. */
     @Test
-    void shouldElectOneOfThoseThatGotTheirVoteAfterARestart() throws IOException {
+    void shouldElectMemberThatWasPromotedAfterRestart() throws IOException {
         TestNode leader = cluster.voters(1).get(0);
         List<TestNode> joiners = List.of(cluster.joining("node2", leader), cluster.joining("node3", leader));
         for (TestNode joiner : joiners) {

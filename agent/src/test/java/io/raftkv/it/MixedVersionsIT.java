@@ -67,7 +67,7 @@ class MixedVersionsIT {
     }
 
     @Test
-    void shouldCloseTheWayBackWithTheFirstLifetimeAndNoSooner() throws IOException {
+    void shouldPreventDowngradeOnlyAfterFirstTtlWrite() throws IOException {
         TestNode node = cluster.newNode("node1").set("raft.bootstrap", "true").running(ReleasedAgent.V1_0_0.program());
         cluster.awaitReady(node.start());
         assertThat(node.put("permanent", "v").status()).isEqualTo(201);

@@ -24,7 +24,7 @@ class QuorumLossIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldGoOnFromOneMemberWhenAMajorityIsLost() throws IOException {
+    void shouldRecoverFromOneMemberAfterQuorumLoss() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         Writer writer = Writer.start(cluster, 4);
         writer.awaitMore(150);

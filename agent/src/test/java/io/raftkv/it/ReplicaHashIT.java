@@ -39,7 +39,7 @@ final class ReplicaHashIT {
     private int written;
 
     @Test
-    void shouldFindTheReplicaThatDiffersAndNoOther() throws IOException {
+    void shouldDetectOnlyTheDivergentReplica() throws IOException {
         TestNode first = started(cluster.newNode("node1").set("raft.bootstrap", "true"));
         for (String id : List.of("node2", "node3")) {
             started(cluster.joining(id, first));
@@ -143,11 +143,11 @@ final class ReplicaHashIT {
         try (DisposableState state =
                 DisposableState.of(disk, scratch, RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(newest))) {
             StateHeader header = state.header();
-            ChangeSet changes = new ChangeSet();
-            changes.put(KeyNamespace.DATA, Bytes.utf8("key0"), new StoredValue(1, Bytes.utf8("wrong")));
+            ChangeSet changeSet = new ChangeSet();
+            changeSet.put(KeyNamespace.DATA, Bytes.utf8("key0"), new StoredValue(1, Bytes.utf8("wrong")));
             StateHash wrong = header.hash().plus(new StateHash(1, 1));
             state.commit(
-                    changes,
+                    changeSet,
                     new StateHeader(
                             header.applied(),
                             header.revision(),

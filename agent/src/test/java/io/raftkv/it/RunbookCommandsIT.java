@@ -24,20 +24,20 @@ class RunbookCommandsIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldAnswerTheLinesOfTheRunbookInACluster() throws IOException {
+    void shouldRunRunbookCommandsOnCluster() throws IOException {
         cluster.voters(3);
         runAll(RunbookMode.CLUSTER, Map.of());
     }
 
     @Test
-    void shouldAnswerTheLinesOfTheRunbookOnASingleNode() throws IOException {
+    void shouldRunRunbookCommandsOnSingleNode() throws IOException {
         cluster.single();
         runAll(RunbookMode.SINGLE, Map.of());
     }
 
     /** All of them are public but the snapshot, which shows its token, and changes of membership, which do not. */
     @Test
-    void shouldAnswerTheSameLinesWithAuthentication() throws IOException {
+    void shouldRunRunbookCommandsWithAuthentication() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")
                 .set("auth.enabled", "true")

@@ -27,7 +27,7 @@ class RunbookProceduresIT {
     private final RunbookProcedures procedures = new RunbookProcedures(cluster, "procedures.yaml");
 
     @Test
-    void shouldCarryOutStepDownAndOutagesAndKeepWhatWasWritten() throws IOException {
+    void shouldKeepDataThroughStepDownAndOutageProcedures() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
         assertThat(written.status()).isEqualTo(201);
@@ -91,7 +91,7 @@ class RunbookProceduresIT {
 
     /** Of the program there are two files here that stand for it: what is tried is the way through the nodes. */
     @Test
-    void shouldGoThroughTheNodesOfAnUpgradeAndBack() throws IOException {
+    void shouldRunRollingUpgradeAndRollback() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestResponse written = nodes.get(0).put("kept", "value");
         try (RunbookProcedures open = procedures.open()) {

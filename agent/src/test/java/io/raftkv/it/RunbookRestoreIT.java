@@ -99,7 +99,7 @@ class RunbookRestoreIT {
     }
 
     @Test
-    void shouldRestoreFromTheLossOfAllNodesOnOneThatTheOthersJoin() throws IOException {
+    void shouldRestoreOneNodeAndJoinOthersAfterCompleteClusterLoss() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         TestNode third = nodes.get(2);
         try (RunbookProcedures open = procedures.open()) {

@@ -21,7 +21,7 @@ class SingleNodeIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldKeepEveryAcknowledgedWriteOverKill9() throws IOException {
+    void shouldKeepEveryAcknowledgedWriteAcrossKill9() throws IOException {
         TestNode node = cluster.single();
         try (Writer writer = Writer.start(cluster, 4)) {
             for (int round = 0; round < Campaign.scaled(2, 10); round++) {
@@ -37,7 +37,7 @@ class SingleNodeIT {
 
     @Test
     @Tag("smoke")
-    void shouldEndInGoodOrderOnSigterm() throws IOException {
+    void shouldShutDownGracefullyOnSigterm() throws IOException {
         TestNode node = cluster.single();
         assertThat(node.put("a", "1").status()).isEqualTo(201);
 
@@ -51,7 +51,7 @@ class SingleNodeIT {
 
     /** Each moment is the line that the node has logged last when the signal arrives. */
     @Test
-    void shouldEndOnSigtermAtEachMomentOfItsStart() throws IOException {
+    void shouldExitOnSigtermInEveryStartupPhase() throws IOException {
         TestNode node = cluster.single();
         assertThat(node.put("a", "1").status()).isEqualTo(201);
         node.terminate();
@@ -77,7 +77,7 @@ class SingleNodeIT {
     }
 
     @Test
-    void shouldEndOnSigtermWhileItWaitsForAClusterToJoin() {
+    void shouldExitOnSigtermWhileWaitingToJoin() {
         TestNode node = cluster.newNode("late")
                 .set("raft.join_addr", "http://127.0.0.1:" + FreePorts.next())
                 .launch();

@@ -19,7 +19,7 @@ class StopIT {
 
     /** The only one who could take leadership hangs, so the first signal waits for it. */
     @Test
-    void shouldEndAtOnceOnASecondSignal() {
+    void shouldExitImmediatelyOnSecondSignal() {
         cluster.voters(2);
         TestNode leader = cluster.awaitLeader();
         TestNode other = cluster.nodes().stream()

@@ -18,7 +18,7 @@ class TlsClusterIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldFormAndForwardUnderAPrivateAuthority() throws IOException {
+    void shouldFormClusterAndForwardWithPrivateCa() throws IOException {
         cluster.shell("openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -days 2 -subj /CN=test"
                 + " && echo subjectAltName=IP:127.0.0.1 > ext");
         Http.trust(cluster.home().resolve("ca.pem"));

@@ -65,7 +65,7 @@ final class TokensIT {
     }
 
     @Test
-    void shouldTakeATokenOnEveryNodeUntilItIsRotatedOutOrRevoked() throws IOException {
+    void shouldAcceptTokenOnEveryNodeUntilRotatedOrRevoked() throws IOException {
         String first = create("app");
         assertThat(statuses(first)).containsExactly(200);
 
@@ -106,7 +106,7 @@ final class TokensIT {
     }
 
     @Test
-    void shouldNeverShowAKeyToATokenThatWasRevokedWhileANodeWasAway() throws IOException {
+    void shouldNeverServeTokenRevokedWhileNodeWasDown() throws IOException {
         String kept = create("kept");
         String revoked = create("revoked");
         assertThat(statuses(revoked)).containsExactly(200);
@@ -128,7 +128,7 @@ final class TokensIT {
     }
 
     @Test
-    void shouldNotSendTheClusterTokenToAnAddressThatAnAdministratorNames() throws IOException {
+    void shouldNotSendClusterTokenToAdminSuppliedAddress() throws IOException {
         List<String> heard = new CopyOnWriteArrayList<>();
         HttpServer elsewhere = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         elsewhere.createContext("/", request -> {

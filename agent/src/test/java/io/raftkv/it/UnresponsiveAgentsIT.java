@@ -18,7 +18,7 @@ final class UnresponsiveAgentsIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldLeaveTheThreadsOfEachAgentThatDoesNotAnswerAndNameTheFile() {
+    void shouldSaveThreadDumpOfEachUnresponsiveAgentAndPrintItsPath() {
         TestNode answering = cluster.single();
         TestNode waiting =
                 cluster.joining("waiting", cluster.newNode("never-started")).launch();

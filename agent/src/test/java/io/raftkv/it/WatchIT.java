@@ -54,15 +54,15 @@ final class WatchIT {
     }
 
     @Test
-    void shouldTellWatchersEveryChangeOrWhyNot() throws IOException {
+    void shouldDeliverEveryChangeOrEndWithReason() throws IOException {
         start();
         shouldStreamToCurl();
-        shouldTellTheWatchersOfAFollowerWithoutWaitingForAHeartbeat();
+        shouldNotifyWatchersOnFollowerWithoutWaitingForHeartbeat();
         shouldServeManyWatchers();
-        shouldEndWithTheToken();
-        shouldGoOnUnderAnotherLeaderAndAcrossARestart();
-        shouldBeginAnewAfterASnapshot();
-        shouldEndWhenCutOffAndKnowNoRevisionFromBeforeARecovery();
+        shouldEndWatchWhenTokenBecomesInvalid();
+        shouldContinueAcrossLeaderChangeAndRestart();
+        shouldResetAfterSnapshotInstall();
+        shouldEndWhenIsolatedAndRejectRevisionsFromBeforeRecovery();
     }
 
     private void start() throws IOException {
@@ -112,7 +112,7 @@ final class WatchIT {
     }
 
     /** Heartbeats are 200 ms apart, and each write here follows the last message at once. */
-    private void shouldTellTheWatchersOfAFollowerWithoutWaitingForAHeartbeat() throws IOException {
+    private void shouldNotifyWatchersOnFollowerWithoutWaitingForHeartbeat() throws IOException {
         TestNode leader = cluster.awaitLeader();
         WatchClient watch = watch(cluster.awaitFollower(), ADMIN, "key=prompt");
         List<Long> millis = new ArrayList<>();
@@ -147,7 +147,7 @@ final class WatchIT {
         Await.that("all have left", SOON, () -> node.get("/metrics").text().contains("raftkv_watch_streams 0.0"));
     }
 
-    private void shouldEndWithTheToken() throws IOException {
+    private void shouldEndWatchWhenTokenBecomesInvalid() throws IOException {
         TokenAdministrator tokens = new TokenAdministrator(cluster, ADMIN);
         TestNode node = cluster.awaitFollower();
         Grant grant = new Grant(Role.READ, "app/");
@@ -165,7 +165,7 @@ final class WatchIT {
         assertThat(System.currentTimeMillis()).isBetween(expiresMillis, expiresMillis + 5000);
     }
 
-    private void shouldGoOnUnderAnotherLeaderAndAcrossARestart() throws IOException {
+    private void shouldContinueAcrossLeaderChangeAndRestart() throws IOException {
         TestNode leader = cluster.awaitLeader();
         WatchClient onLeader = watch(leader, ADMIN, "prefix=life/");
         WatchClient onFollower = watch(cluster.awaitFollower(), ADMIN, "prefix=life/");
@@ -182,7 +182,7 @@ final class WatchIT {
         assertThat(first.changes()).extracting(WatchChange::key).containsExactly("life/b");
     }
 
-    private void shouldBeginAnewAfterASnapshot() throws IOException {
+    private void shouldResetAfterSnapshotInstall() throws IOException {
         TestNode leader = cluster.awaitLeader();
         TestNode behind = cluster.awaitFollower();
         WatchClient plain = watch(behind, ADMIN, "prefix=snapshot/");
@@ -215,7 +215,7 @@ final class WatchIT {
         assertThat(line.revision()).isLessThanOrEqualTo(later);
     }
 
-    private void shouldEndWhenCutOffAndKnowNoRevisionFromBeforeARecovery() throws IOException {
+    private void shouldEndWhenIsolatedAndRejectRevisionsFromBeforeRecovery() throws IOException {
         TestNode survivor = cluster.awaitFollower();
         WatchClient watch = watch(survivor, ADMIN, "prefix=curl/");
         long bookmark = watch.next().revision();

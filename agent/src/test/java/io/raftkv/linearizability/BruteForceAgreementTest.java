@@ -15,35 +15,35 @@ class BruteForceAgreementTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAgreeWithBruteForceOnSmallHistories(CheckMode evidence) {
+    void shouldAgreeWithBruteForceOnSmallHistories(CheckMode checkMode) {
         int[] accepted = new int[1];
         int[] rejected = new int[1];
-        Campaign campaign = Campaign.of("small histories by " + evidence, 5_000, 300_000);
+        Campaign campaign = Campaign.of("small histories by " + checkMode, 5_000, 300_000);
         campaign.forEachSeed(seed -> {
-            List<Operation> history = history(seed, KEYS.subList(0, 1 + (int) (seed % KEYS.size())), evidence);
-            Verdict verdict = HistoryChecker.check(history, evidence);
+            List<Operation> history = history(seed, KEYS.subList(0, 1 + (int) (seed % KEYS.size())), checkMode);
+            Verdict verdict = HistoryChecker.check(history, checkMode);
             assertThat(verdict)
                     .as("%s", history)
                     .isInstanceOf(
-                            new BruteForceChecker(history, evidence).isLinearizable()
+                            new BruteForceChecker(history, checkMode).isLinearizable()
                                     ? Verdict.Linearizable.class
                                     : Verdict.Violation.class);
             int[] counter = verdict instanceof Verdict.Linearizable ? accepted : rejected;
             counter[0]++;
         });
         System.out.println(
-                "small histories by " + evidence + ": " + accepted[0] + " accepted, " + rejected[0] + " rejected");
+                "small histories by " + checkMode + ": " + accepted[0] + " accepted, " + rejected[0] + " rejected");
         int both = accepted[0] + rejected[0];
         assertThat(Math.min(accepted[0], rejected[0])).isGreaterThan(both > 100 ? both / 10 : -1);
     }
 
-    private static List<Operation> history(long seed, List<String> keys, CheckMode evidence) {
+    private static List<Operation> history(long seed, List<String> keys, CheckMode checkMode) {
         RandomHistory random = new RandomHistory(seed, keys, 10, 0);
         List<Operation> history = random.of(3 + (int) (seed % 5), 1 + (int) (seed % 3));
         for (int lies = (int) (seed % 4); lies > 0; lies--) {
             history = random.falsified(history);
         }
-        if (evidence == CheckMode.VALUES) {
+        if (checkMode == CheckMode.VALUES) {
             return history;
         }
         // Revisions are one counter for all keys, and the checker looks at those of one component: make it one.

@@ -15,9 +15,9 @@ final class BruteForceChecker {
     private final boolean revisionsCount;
     private final Map<String, Long> revisions = new HashMap<>();
 
-    BruteForceChecker(List<Operation> history, CheckMode evidence) {
+    BruteForceChecker(List<Operation> history, CheckMode checkMode) {
         this.history = history;
-        this.revisionsCount = evidence == CheckMode.VALUES_AND_REVISIONS;
+        this.revisionsCount = checkMode == CheckMode.VALUES_AND_REVISIONS;
     }
 
     boolean isLinearizable() {

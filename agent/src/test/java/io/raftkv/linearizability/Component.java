@@ -11,15 +11,15 @@ import java.util.Map;
 /** The operations on keys that meet each other, with keys and values numbered for the search. */
 final class Component {
     private final WriteRevisions names;
-    private final CheckMode evidence;
+    private final CheckMode checkMode;
     private final Map<String, Integer> keys = new LinkedHashMap<>();
     private final List<Map<String, Integer>> values = new ArrayList<>();
     private final List<SearchStep> definite;
     private final List<SearchStep> unknown;
 
-    Component(List<Operation> operations, WriteRevisions names, CheckMode evidence) {
+    Component(List<Operation> operations, WriteRevisions names, CheckMode checkMode) {
         this.names = names;
-        this.evidence = evidence;
+        this.checkMode = checkMode;
         operations.forEach(this::number);
         List<SearchStep> steps = operations.stream()
                 .map(this::step)
@@ -92,7 +92,7 @@ final class Component {
                 .map(condition -> guard(condition.key(), condition.revision()))
                 .toList();
         if (operation.outcome() instanceof Outcome.Refused refused) {
-            return evidence == CheckMode.VALUES
+            return checkMode == CheckMode.VALUES
                     ? new SearchStep(operation, List.of(), conditions, List.of(), 0, 0)
                     : new SearchStep(
                             operation, List.of(guard(refused.key(), refused.revision())), conditions, List.of(), 0, 0);
@@ -100,7 +100,7 @@ final class Component {
         List<SearchStep.Change> changes = write.changes().stream()
                 .map(change -> new SearchStep.Change(keys.get(change.key()), number(change.key(), change.value())))
                 .toList();
-        long[] revisions = evidence == CheckMode.VALUES
+        long[] revisions = checkMode == CheckMode.VALUES
                 ? new long[0]
                 : write.changes().stream()
                         .filter(change -> change.value() != null)

@@ -11,15 +11,15 @@ public final class HistoryChecker {
 
     private HistoryChecker() {}
 
-    public static Verdict check(List<Operation> history, CheckMode evidence) {
-        return check(history, evidence, CONFIGURATIONS_MAX);
+    public static Verdict check(List<Operation> history, CheckMode checkMode) {
+        return check(history, checkMode, CONFIGURATIONS_MAX);
     }
 
     /** @param configurationsMax the bound, for each component, after which the verdict is "undecided" */
-    public static Verdict check(List<Operation> history, CheckMode evidence, long configurationsMax) {
+    public static Verdict check(List<Operation> history, CheckMode checkMode, long configurationsMax) {
         WriteRevisions names = new WriteRevisions(history);
         Optional<String> contradiction = names.contradiction();
-        if (contradiction.isEmpty() && evidence == CheckMode.VALUES_AND_REVISIONS) {
+        if (contradiction.isEmpty() && checkMode == CheckMode.VALUES_AND_REVISIONS) {
             contradiction = RevisionOrder.contradiction(history);
         }
         if (contradiction.isPresent()) {
@@ -28,7 +28,7 @@ public final class HistoryChecker {
         Collection<List<Operation>> parts = HistoryPartitioner.of(history);
         long configurations = 0;
         for (List<Operation> part : parts) {
-            Component component = new Component(part, names, evidence);
+            Component component = new Component(part, names, checkMode);
             LinearizationSearch search = new LinearizationSearch(component, configurationsMax);
             LinearizationSearch.Result result = search.run();
             configurations += search.configurations();

@@ -266,7 +266,7 @@ class HistoryCheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("right")
-    void shouldAccept(String name, List<Operation> history) {
+    void shouldAcceptLinearizableHistories(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Linearizable.class);
         assertThat(HistoryChecker.check(history, CheckMode.VALUES_AND_REVISIONS))
                 .isInstanceOf(Verdict.Linearizable.class);
@@ -274,7 +274,7 @@ class HistoryCheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("namesThatContradict")
-    void shouldRejectRevisionsThatAreNoNames(String name, List<Operation> history) {
+    void shouldRejectRevisionsThatDoNotIdentifyOneWrite(String name, List<Operation> history) {
         assertThat(HistoryChecker.check(history, CheckMode.VALUES)).isInstanceOf(Verdict.Violation.class);
     }
 
@@ -289,7 +289,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void shouldShowWhereItGotStuck() {
+    void shouldShowCounterexample() {
         List<Operation> history = new HistoryBuilder()
                 .put(0, 1_000_000, "x", "a", 1)
                 .put(2_000_000, 3_000_000, "x", "b", 2)
@@ -308,17 +308,17 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void shouldSayUndecidedAtItsBound() {
-        HistoryBuilder script = new HistoryBuilder();
+    void shouldReturnUndecidedAtSearchLimit() {
+        HistoryBuilder historyBuilder = new HistoryBuilder();
         for (int i = 0; i < 12; i++) {
-            script.put(0, 1000 + i, "x", "v" + i, 0);
+            historyBuilder.put(0, 1000 + i, "x", "v" + i, 0);
         }
-        List<Operation> history = script.absent(2000, 2001, "x").operations();
+        List<Operation> history = historyBuilder.absent(2000, 2001, "x").operations();
         assertThat(HistoryChecker.check(history, CheckMode.VALUES, 1000)).isInstanceOf(Verdict.Undecided.class);
     }
 
     @Test
-    void shouldRefuseToJudgeValuesThatNameTwoWrites() {
+    void shouldRefuseHistoryWithDuplicateWrittenValues() {
         List<Operation> history = new HistoryBuilder()
                 .put(0, 1, "x", "a", 0)
                 .put(2, 3, "x", "a", 0)
@@ -327,11 +327,11 @@ class HistoryCheckerTest {
                 .hasMessageContaining("a value names one write");
     }
 
-    private static Arguments bad(String name, HistoryBuilder script) {
-        return Arguments.of(name, script.operations());
+    private static Arguments bad(String name, HistoryBuilder historyBuilder) {
+        return Arguments.of(name, historyBuilder.operations());
     }
 
-    private static Arguments good(String name, HistoryBuilder script) {
-        return Arguments.of(name, script.operations());
+    private static Arguments good(String name, HistoryBuilder historyBuilder) {
+        return Arguments.of(name, historyBuilder.operations());
     }
 }

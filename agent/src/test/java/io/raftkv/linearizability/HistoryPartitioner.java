@@ -12,14 +12,14 @@ final class HistoryPartitioner {
     private final Map<String, String> parents = new HashMap<>();
 
     static Collection<List<Operation>> of(List<Operation> history) {
-        HistoryPartitioner components = new HistoryPartitioner();
+        HistoryPartitioner historyPartitioner = new HistoryPartitioner();
         for (Operation operation : history) {
             String first = first(operation);
-            operation.request().keys().forEach(key -> components.join(first, key));
+            operation.request().keys().forEach(key -> historyPartitioner.join(first, key));
         }
         Map<String, List<Operation>> parts = new LinkedHashMap<>();
         for (Operation operation : history) {
-            parts.computeIfAbsent(components.root(first(operation)), root -> new ArrayList<>())
+            parts.computeIfAbsent(historyPartitioner.root(first(operation)), root -> new ArrayList<>())
                     .add(operation);
         }
         return parts.values();

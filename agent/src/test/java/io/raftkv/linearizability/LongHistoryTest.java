@@ -14,31 +14,31 @@ class LongHistoryTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDecideLongHistories(CheckMode evidence) {
+    void shouldDecideLongHistories(CheckMode checkMode) {
         int components = Campaign.scaled(200, 3000);
         List<Operation> history = new ArrayList<>();
         for (int i = 0; i < components; i++) {
             history.addAll(component(i));
         }
         long started = System.nanoTime();
-        Verdict verdict = HistoryChecker.check(history, evidence);
+        Verdict verdict = HistoryChecker.check(history, checkMode);
         assertThat(verdict).isInstanceOf(Verdict.Linearizable.class);
         long configurations = ((Verdict.Linearizable) verdict).steps();
         System.out.printf(
                 "long history by %s: %d operations, %d configurations, %.1f s%n",
-                evidence, history.size(), configurations, (System.nanoTime() - started) / 1e9);
+                checkMode, history.size(), configurations, (System.nanoTime() - started) / 1e9);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldDecideLongHistoriesThatMayBeWrong(CheckMode evidence) {
+    void shouldDecideLongMutatedHistories(CheckMode checkMode) {
         int[] rejected = new int[1];
         long[] started = {System.nanoTime()};
-        Campaign.of("long falsified histories by " + evidence, 30, 3000).forEachSeed(seed -> {
+        Campaign.of("long falsified histories by " + checkMode, 30, 3000).forEachSeed(seed -> {
             List<String> keys = List.of("x", "y", "z");
             RandomHistory random = new RandomHistory(seed, keys, 0, 0);
             List<Operation> history = random.of(OPERATIONS_OF_A_COMPONENT, 4);
-            Verdict verdict = HistoryChecker.check(random.falsified(random.falsified(history)), evidence);
+            Verdict verdict = HistoryChecker.check(random.falsified(random.falsified(history)), checkMode);
             assertThat(verdict).isNotInstanceOf(Verdict.Undecided.class);
             rejected[0] += verdict instanceof Verdict.Violation ? 1 : 0;
         });

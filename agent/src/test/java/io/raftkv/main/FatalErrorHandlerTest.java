@@ -44,7 +44,7 @@ final class FatalErrorHandlerTest {
     }
 
     @Test
-    void shouldNotEndTheProcessBeforeTheLineIsWritten() throws Exception {
+    void shouldNotExitBeforeReasonIsLogged() throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(FatalErrorHandler.class);
         SlowAppender appender = new SlowAppender();
         appender.start();
@@ -71,7 +71,7 @@ final class FatalErrorHandlerTest {
     }
 
     @Test
-    void shouldTellTheNextProcessWhenADiskHasEndedThisOne() throws IOException {
+    void shouldRecordDiskFailureForNextStart() throws IOException {
         FatalErrorHandler stop = new FatalErrorHandler(data, new HistoryRecorder(data, Optional.empty()), code -> {});
         double begun = System.currentTimeMillis() / 1000;
 

@@ -22,34 +22,35 @@ final class FatalExitTest {
 
     /** As the engine's server fails, whose thread the signal interrupts while it opens its port. */
     @Test
-    void shouldNotBlameThePortForAStartThatWasStopped() {
+    void shouldNotReportPortConflictForInterruptedStartup() {
         Exception port = new IOException(
                 "cannot listen for Raft on 10.0.0.1:7000: is the port already in use?",
                 new IllegalStateException("Failed to start the Server!", new InterruptedException()));
 
-        assertThat(StopSignal.TERM.endOfStart(port)).contains(ASKED).doesNotContain("port already in use");
-        assertThat(StopSignal.TERM.endOfStart(new ClosedByInterruptException())).endsWith("kill)");
+        assertThat(StopSignal.TERM.startupAbortedMessage(port)).contains(ASKED).doesNotContain("port already in use");
+        assertThat(StopSignal.TERM.startupAbortedMessage(new ClosedByInterruptException()))
+                .endsWith("kill)");
     }
 
     @Test
-    void shouldTellOfADiskThatFailedMeanwhile() {
-        assertThat(StopSignal.TERM.endOfStart(new IOException("No space left on device")))
+    void shouldReportDiskFailureDuringInterruptedStartup() {
+        assertThat(StopSignal.TERM.startupAbortedMessage(new IOException("No space left on device")))
                 .contains(ASKED, "startup had also failed", "No space left on device");
     }
 
     @Test
-    void shouldHaltAfterTheLine() {
-        FatalExit.thenHalt(() -> events.add("line"), AgentExitCode.FATAL, code -> events.add("exit " + code));
+    void shouldHaltAfterLoggingExitReason() {
+        FatalExit.logAndHalt(() -> events.add("line"), AgentExitCode.FATAL, code -> events.add("exit " + code));
 
         assertThat(events).containsExactly("line", "exit 70");
     }
 
     /** An interruption closes files, and so it can be what has failed. */
     @Test
-    void shouldWriteTheLineOfAThreadThatWasInterrupted() {
+    void shouldLogExitReasonFromInterruptedThread() {
         Thread.currentThread().interrupt();
         try {
-            FatalExit.thenHalt(
+            FatalExit.logAndHalt(
                     () -> {
                         LockSupport.parkNanos(50_000_000); // long enough for a thread that does not wait
                         events.add("line");
@@ -64,9 +65,9 @@ final class FatalExitTest {
     }
 
     @Test
-    void shouldHaltWithoutTheLineWhenNobodyReadsTheLog() {
+    void shouldHaltEvenIfLoggingBlocks() {
         CountDownLatch never = new CountDownLatch(1);
-        FatalExit.thenHalt(
+        FatalExit.logAndHalt(
                 () -> {
                     try {
                         never.await();
@@ -82,7 +83,7 @@ final class FatalExitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"debug", "info", "warn", "error"})
-    void shouldShowTheLineAtEveryLogLevel(String level) {
+    void shouldLogExitReasonAtEveryLogLevel(String level) {
         LoggerContext context = new LoggerContext();
         LogSetup.apply("text", level, context);
 

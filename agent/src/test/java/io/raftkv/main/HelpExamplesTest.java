@@ -26,7 +26,7 @@ class HelpExamplesTest {
     }
 
     @Test
-    void shouldKeepPastAsAHiddenNameForMetrics() {
+    void shouldKeepPastAsHiddenAliasForMetrics() {
         Object metrics = parse("raftkv-agent offline metrics data").getCommand();
         Object past = parse("raftkv-agent offline past data").getCommand();
         assertThat(past).isInstanceOf(metrics.getClass());

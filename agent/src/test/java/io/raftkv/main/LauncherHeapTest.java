@@ -47,14 +47,14 @@ class LauncherHeapTest {
     }
 
     @Test
-    void shouldTakeAQuarterOfTheMachineAndAtMostAGibibyte() throws Exception {
+    void shouldDefaultToQuarterOfHostMemoryUpToOneGibibyte() throws Exception {
         assertThat(heap()).isEqualTo("-Xmx1024m");
         write("proc/meminfo", "MemTotal:       2097152 kB\n");
         assertThat(heap()).isEqualTo("-Xmx512m");
     }
 
     @Test
-    void shouldKnowTheLimitOfItsServiceAndOfTheSliceAboveIt() throws Exception {
+    void shouldHonorServiceAndParentSliceLimits() throws Exception {
         write("sys/fs/cgroup/system.slice/memory.max", "max\n");
         write("sys/fs/cgroup/system.slice/raftkv-agent.service/memory.max", "1073741824\n");
         assertThat(heap()).isEqualTo("-Xmx256m");
@@ -63,7 +63,7 @@ class LauncherHeapTest {
     }
 
     @Test
-    void shouldKnowTheLimitOfAVersionOneGroupInsideAndOutsideOfAContainer() throws Exception {
+    void shouldHonorCgroupV1LimitInsideAndOutsideContainer() throws Exception {
         write("proc/self/cgroup", "4:cpu:/\n3:memory:/system.slice/raftkv-agent.service\n0::/\n");
         write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
         write("sys/fs/cgroup/memory/system.slice/raftkv-agent.service/memory.limit_in_bytes", "1073741824\n");
@@ -99,7 +99,7 @@ class LauncherHeapTest {
     }
 
     @Test
-    void shouldStartNoSecondJvmWhereTheFileDoesNotSetIt() throws Exception {
+    void shouldStartNoSecondJvmWhenMemoryLimitIsAuto() throws Exception {
         Path config = write("config.yaml", "# memory\nlimits:\n  memory: auto   # half of the memory\n");
         assertThat(heap("--config", config.toString())).isEqualTo("-Xmx1024m");
         assertThat(root.resolve("java/bin/java.asked")).doesNotExist();

@@ -33,7 +33,7 @@ final class LaunchersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
-    void shouldFindTheirOwnFilesWhateverCdpathSays(Path launcher) throws Exception {
+    void shouldFindOwnFilesRegardlessOfCdpath(Path launcher) throws Exception {
         Files.createDirectories(directory.resolve("elsewhere/dist/bin"));
 
         String commandLine =
@@ -46,7 +46,7 @@ final class LaunchersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
-    void shouldShowHelpWithoutColoursOnADumbTerminal(Path launcher) throws Exception {
+    void shouldShowHelpWithoutColorsOnDumbTerminal(Path launcher) throws Exception {
         assertThat(start(launcher, "TERM", "dumb")).contains(" -Dpicocli.ansi=false ");
         assertThat(start(launcher, "TERM", "xterm")).doesNotContain("picocli.ansi");
     }
@@ -54,7 +54,7 @@ final class LaunchersTest {
     /** RHEL 8 has Java 8 as the usual one. */
     @ParameterizedTest
     @ValueSource(strings = {"src/main/dist/bin/raftkv-agent", "../ctl/src/main/dist/bin/raftkvctl"})
-    void shouldLookForANewerJavaBesideAnOldOneAndSayWhatIsNeeded(Path launcher) throws Exception {
+    void shouldSearchForNewerJavaAndReportRequiredVersion(Path launcher) throws Exception {
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"), "JAVA_VERSION=\"1.8.0_402\"\n");
         String old = directory.resolve("jdk/bin") + ":" + System.getenv("PATH");
@@ -70,8 +70,7 @@ final class LaunchersTest {
     /** The kernel shows a batch process as 3 and an idle one as 5, in the 41st field. */
     @ParameterizedTest
     @CsvSource({"--other, 3", "--idle, 5"})
-    void shouldRunTheAgentAsABatchProcessUnlessSomebodyChoseAnotherPolicy(String chosen, String policy)
-            throws Exception {
+    void shouldUseBatchSchedulingUnlessAnotherPolicyIsSet(String chosen, String policy) throws Exception {
         String stat = start(
                 Path.of("src/main/dist/bin/raftkv-agent"),
                 Map.of(),
@@ -97,7 +96,7 @@ final class LaunchersTest {
     /** Java 25.0.3 would take the cache, and run the classes of the program that was there before. */
     @ParameterizedTest
     @ValueSource(strings = {"raftkv-agent-1.2.0.jar", "raftkv-core-1.2.0.jar"})
-    void shouldUseACacheOnlyForTheProgramThatItWasMadeOf(String jarName) throws Exception {
+    void shouldUseAotCacheOnlyWithMatchingJar(String jarName) throws Exception {
         Path launcher = Path.of("src/main/dist/bin/raftkv-agent");
         Files.writeString(
                 Files.createDirectories(directory.resolve("jdk")).resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");

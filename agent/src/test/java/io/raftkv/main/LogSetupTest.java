@@ -36,7 +36,7 @@ final class LogSetupTest {
 
     @ParameterizedTest
     @CsvSource({"org.eclipse.jetty.Server, ' LIB   Server slow'", "io.raftkv.node.Agent, ' WARN  Agent slow'"})
-    void shouldGiveLibrariesALevelOfTheirOwn(String logger, String end) {
+    void shouldUseSeparateLogLevelForLibraries(String logger, String end) {
         LoggerContext context = new LoggerContext();
         LoggingEvent event =
                 new LoggingEvent(getClass().getName(), context.getLogger(logger), Level.WARN, "slow", null, null);
@@ -47,7 +47,7 @@ final class LogSetupTest {
 
     /** Whoever looks for errors of a node, such as an upgrade, must not find that another node is down. */
     @Test
-    void shouldWarnOfWhatALibraryCallsAnError() {
+    void shouldLogLibraryErrorsAsWarnings() {
         assertThat(printed("com.alipay.sofa.jraft.rpc.impl.AbstractClientService"))
                 .startsWith("WARN  the disk fails");
         assertThat(printed("io.raftkv.node.Agent")).startsWith("ERROR the disk fails");

@@ -20,34 +20,34 @@ class LongStartTest {
     private final List<Duration> given = new ArrayList<>();
 
     @Test
-    void shouldAskForMoreTimeOnlyWhileBytesAreRead() throws IOException {
+    void shouldExtendTimeoutOnlyWhileBytesAreRead() throws IOException {
         Path counters = directory.resolve("io");
         StartupTimeoutExtender start = new StartupTimeoutExtender(counters, given::add);
         long[] read = {100L << 20, 200L << 20, 201L << 20, 201L << 20, 300L << 20};
         List<Integer> asked = new ArrayList<>();
         for (long bytes : read) {
             Files.writeString(counters, "rchar: " + bytes + "\nwchar: 7\nread_bytes: 9\n");
-            start.look();
+            start.checkProgress();
             asked.add(given.size());
         }
         assertThat(asked).containsExactly(1, 2, 2, 2, 3);
-        assertThat(given).containsOnly(StartupTimeoutExtender.MORE);
+        assertThat(given).containsOnly(StartupTimeoutExtender.EXTENSION);
     }
 
     @Test
-    void shouldReadItsOwnCounters() throws IOException {
+    void shouldReadProcessIoCounters() throws IOException {
         StartupTimeoutExtender start = new StartupTimeoutExtender(given::add);
-        start.look();
+        start.checkProgress();
         given.clear();
         Files.readAllBytes(Files.write(directory.resolve("snapshot"), new byte[17 << 20]));
-        start.look();
+        start.checkProgress();
 
         assertThat(given).hasSize(1);
     }
 
     @Test
-    void shouldDoWithoutThemWhereTheyAreHidden() {
-        new StartupTimeoutExtender(directory.resolve("absent"), given::add).look();
+    void shouldNotExtendTimeoutWhenIoCountersAreUnavailable() {
+        new StartupTimeoutExtender(directory.resolve("absent"), given::add).checkProgress();
 
         assertThat(given).isEmpty();
     }

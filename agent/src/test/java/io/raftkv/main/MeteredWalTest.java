@@ -35,7 +35,7 @@ class MeteredWalTest {
     private final MetricsWalListener listener = new MetricsWalListener(new WalCounters(), metrics.wal());
 
     @Test
-    void shouldCountCompactionsThatSucceedAndThoseThatFail() throws IOException {
+    void shouldCountSuccessfulAndFailedCompactions() throws IOException {
         SimulatedDisk disk = new SimulatedDisk(1);
         try (Wal wal = open(disk, Path.of("/data"))) {
             append(wal, 20);
@@ -67,7 +67,7 @@ class MeteredWalTest {
     }
 
     @Test
-    void shouldTellAFailedForceFromAFailedWrite() throws IOException {
+    void shouldDistinguishFsyncFailureFromWriteFailure() throws IOException {
         listener.failed("append", new IOException("No space left on device"));
         assertThat(scraped("raftkv_wal_errors_total"))
                 .contains("{kind=\"io\",op=\"append\"} 1.0", "{kind=\"io\",op=\"fsync\"} 0.0");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ParentMonitorTest {
     @Test
-    void shouldCallOnlyWhenTheOtherEndIsClosed() throws Exception {
+    void shouldRunCallbackOnlyWhenParentClosesPipe() throws Exception {
         CountDownLatch abandoned = new CountDownLatch(1);
         PipedOutputStream parent = new PipedOutputStream();
         ParentMonitor.start(new PipedInputStream(parent), abandoned::countDown);

@@ -34,7 +34,7 @@ final class RepeatedWarningsTest {
     }
 
     @Test
-    void shouldLetALibrarySayTheSameOnceAMinute() {
+    void shouldLogRepeatedLibraryWarningOncePerMinute() {
         Logger engine = context.getLogger("com.alipay.remoting");
         for (int second = 0; second < 90; second++) {
             engine.warn("no connection to {}", "node2");
@@ -47,7 +47,7 @@ final class RepeatedWarningsTest {
     }
 
     @Test
-    void shouldNotTakeAnotherFigureForAnotherMessage() {
+    void shouldTreatMessagesThatDifferOnlyInNumbersAsDuplicates() {
         Logger engine = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
         for (int index = 0; index < 1000; index++) {
             engine.warn("Node {} reject AppendEntriesRequest, prevLogIndex={}, term=1", "10.0.0.1:7000", index);
@@ -58,7 +58,7 @@ final class RepeatedWarningsTest {
     }
 
     @Test
-    void shouldKeepEachOfOurOwnLines() {
+    void shouldNeverSuppressAgentWarnings() {
         Logger own = context.getLogger("io.raftkv.node.EngineEventDispatcher");
         own.warn("the disk is full");
         own.warn("the disk is full");
@@ -68,7 +68,7 @@ final class RepeatedWarningsTest {
 
     /** What is not written must not keep the same words from being written once somebody asked for more. */
     @Test
-    void shouldNotCountWhatWasNotWritten() {
+    void shouldNotCountMessagesBelowLogLevel() {
         Logger engine = context.getLogger("com.alipay.remoting");
         engine.info("connected");
         engine.setLevel(Level.INFO);

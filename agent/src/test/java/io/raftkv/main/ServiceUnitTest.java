@@ -17,7 +17,7 @@ final class ServiceUnitTest {
 
     /** A disk may be full for hours. No failure may count as the last one. */
     @Test
-    void shouldTryToStartForAsLongAsItTakes() throws IOException {
+    void shouldRetryStartIndefinitely() throws IOException {
         assertThat(values("StartLimitIntervalSec")).containsExactly("0");
         assertThat(values("StartLimitBurst")).isEmpty();
         assertThat(values("Restart")).containsExactly("on-failure");
@@ -36,7 +36,7 @@ final class ServiceUnitTest {
     }
 
     @Test
-    void shouldInstallEveryFileForTheMachine() throws IOException {
+    void shouldPackageEverySystemdFile() throws IOException {
         String packages = Files.readString(Path.of("../packaging/packages/lay-out"));
         try (Stream<Path> files = Files.list(UNIT.getParent())) {
             assertThat(files).allMatch(file -> packages.contains("packaging/systemd/" + file.getFileName() + "\""));

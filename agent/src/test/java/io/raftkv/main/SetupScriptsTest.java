@@ -41,7 +41,7 @@ final class SetupScriptsTest {
     }
 
     @Test
-    void shouldBlameAJavaHomeThatIsTooOld() throws Exception {
+    void shouldReportOutdatedJavaHome() throws Exception {
         fake("bin/java", "echo java.base@11.0.2");
 
         Result result = run(PREREQUISITES, "build", Map.of("PATH", home + "/bin", "JAVA_HOME", home.toString()));
@@ -51,7 +51,7 @@ final class SetupScriptsTest {
     }
 
     @Test
-    void shouldEndAFailedSystemRunWithTheRetriedTestsAndTheMissingHistory() throws Exception {
+    void shouldReportRetriedTestsAndMissingHistoryAfterFailedSystemRun() throws Exception {
         fake("bin/id", "echo 0");
         fake("packaging/prerequisites", "true");
         fake("bin/mvn", """

@@ -15,7 +15,7 @@ final class SystemdNotifierTest {
     private Duration passed = Duration.ZERO;
 
     @Test
-    void shouldBeHeardEvenIfSeveralMessagesAreLost() {
+    void shouldSignalReadinessDespiteLostNotifications() {
         int lost = 5;
         List<String> said = new ArrayList<>();
         SystemdNotifier supervisor = new SystemdNotifier(
@@ -28,27 +28,27 @@ final class SystemdNotifierTest {
                 },
                 pause -> passed = passed.plus(pause));
 
-        supervisor.ready();
+        supervisor.notifyReady();
 
         assertThat(heard).isNotEmpty().containsOnly("READY=1");
         assertThat(passed).isLessThan(TIME_FOR_A_START.dividedBy(2));
     }
 
     @Test
-    void shouldNotCallANodeReadyThatStops() {
+    void shouldNotSignalReadinessAfterStopping() {
         SystemdNotifier[] supervisor = new SystemdNotifier[1];
         supervisor[0] = new SystemdNotifier(true, heard::add, pause -> supervisor[0].stopping());
 
-        supervisor[0].ready();
+        supervisor[0].notifyReady();
 
         assertThat(heard).containsExactly("READY=1", "STOPPING=1");
     }
 
     @Test
-    void shouldSayNothingWhereNobodyListens() {
+    void shouldSendNoNotificationsWithoutSystemd() {
         SystemdNotifier supervisor = new SystemdNotifier(false, heard::add, pause -> passed = passed.plus(pause));
 
-        supervisor.ready();
+        supervisor.notifyReady();
         supervisor.stopping();
 
         assertThat(heard).isEmpty();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class JvmMetricsRegistrationTest {
     @Test
-    void shouldHaveEverySeriesThatTheLibraryRegistersByItself() {
+    void shouldRegisterSameSeriesAsLibraryDefaults() {
         PrometheusRegistry ours = new PrometheusRegistry();
         PrometheusRegistry usual = new PrometheusRegistry();
 

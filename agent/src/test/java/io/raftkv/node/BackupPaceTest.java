@@ -19,7 +19,7 @@ final class BackupPaceTest {
     }
 
     @Test
-    void shouldTakeATenthOfOneOfTwoProcessorsWhileSomebodyWrites() {
+    void shouldUseTenPercentOfOneOfTwoCpusDuringWrites() {
         work(20, 20);
         index++;
 
@@ -32,14 +32,14 @@ final class BackupPaceTest {
     }
 
     @Test
-    void shouldHurryWhileNobodyWrites() {
+    void shouldNotThrottleWithoutWrites() {
         work(20, 20);
         assertThat(pace.pauseNanos()).isZero();
     }
 
     /** A slow network keeps it waiting long enough. */
     @Test
-    void shouldNotPauseWhenItWaitsForItsReader() {
+    void shouldNotPauseWhenReaderIsSlow() {
         work(20, 500);
         index++;
         assertThat(pace.pauseNanos()).isZero();

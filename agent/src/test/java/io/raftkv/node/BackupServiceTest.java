@@ -45,7 +45,7 @@ final class BackupServiceTest {
     private Path directory;
 
     private final ServingGate gate = new ServingGate();
-    private NodeIncarnation life;
+    private NodeIncarnation nodeIncarnation;
     private Optional<PublishedSnapshot> newest = Optional.empty();
     private Supplier<StateHeader> state;
     private BackupService backups;
@@ -59,15 +59,15 @@ final class BackupServiceTest {
         archive = directory.resolve("archive");
         StartingNode node = new StartingNode(directory.resolve("data"), "node1", "raft.bootstrap=true");
         PreparedNode prepared = node.start();
-        life = new NodeIncarnation(prepared, 1);
-        life.write("in-the-snapshot", 300);
-        PublishedSnapshot snapshot = life.snapshot();
-        life.write("in-the-log", 100);
-        StateHeader applied = life.header();
+        nodeIncarnation = new NodeIncarnation(prepared, 1);
+        nodeIncarnation.write("in-the-snapshot", 300);
+        PublishedSnapshot snapshot = nodeIncarnation.snapshot();
+        nodeIncarnation.write("in-the-log", 100);
+        StateHeader applied = nodeIncarnation.header();
         state = () -> applied;
-        life.write("not-applied", UNCOMMITTED);
-        FakeBackupEngine engine =
-                new FakeBackupEngine(life.appliedIndex() - UNCOMMITTED, () -> newest = Optional.of(snapshot));
+        nodeIncarnation.write("not-applied", UNCOMMITTED);
+        FakeBackupEngine engine = new FakeBackupEngine(
+                nodeIncarnation.appliedIndex() - UNCOMMITTED, () -> newest = Optional.of(snapshot));
         wal = prepared.wal().wal();
         reserve = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
         backups = new BackupService(
@@ -82,11 +82,11 @@ final class BackupServiceTest {
 
     @AfterEach
     void stop() throws IOException {
-        life.close();
+        nodeIncarnation.close();
     }
 
     @Test
-    void shouldHoldWhatIsAppliedAndNothingAfterIt() throws IOException {
+    void shouldIncludeOnlyAppliedEntries() throws IOException {
         LogPosition last;
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.LINEARIZABLE, Optional.empty())) {
             last = backup.last();
@@ -94,7 +94,7 @@ final class BackupServiceTest {
                 backup.writeTo(target);
             }
         }
-        assertThat(last.index()).isEqualTo(life.appliedIndex() - UNCOMMITTED);
+        assertThat(last.index()).isEqualTo(nodeIncarnation.appliedIndex() - UNCOMMITTED);
         assertThat(new BackupVerifier(new LocalDisk())
                         .verify(archive, BackupProgress.NONE)
                         .last())
@@ -103,7 +103,7 @@ final class BackupServiceTest {
 
     /** The others committed an entry that this disk does not have yet. */
     @Test
-    void shouldWaitForTheLogWhereTheStateIsAheadOfIt() throws Exception {
+    void shouldWaitForLogWhenStateIsAhead() throws Exception {
         StateHeader ahead = ahead();
         assertThatThrownBy(() -> {
                     state = () -> ahead;
@@ -125,20 +125,20 @@ final class BackupServiceTest {
     }
 
     private StateHeader ahead() {
-        LogPosition last = life.header().applied();
-        return life.header().withApplied(new LogPosition(last.term(), last.index() + 1));
+        LogPosition last = nodeIncarnation.header().applied();
+        return nodeIncarnation.header().withApplied(new LogPosition(last.term(), last.index() + 1));
     }
 
     private void writeOne() {
         try {
-            life.write("late", 1);
+            nodeIncarnation.write("late", 1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Test
-    void shouldEndNoArchiveOnceItIsFenced() throws IOException {
+    void shouldAbortBackupWhenFenced() throws IOException {
         ByteArrayOutputStream written = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
@@ -160,7 +160,7 @@ final class BackupServiceTest {
     }
 
     @Test
-    void shouldBeginNoneWhileItIsFenced() {
+    void shouldNotStartBackupWhileFenced() {
         gate.close(NotServingReason.DIVERGED, new HealthProblem(HealthProblem.DIVERGED, "its state differs"));
         assertThatThrownBy(() -> backups.prepare(ReadConsistency.STALE, Optional.empty()))
                 .hasMessageContaining("its state differs");
@@ -172,11 +172,11 @@ final class BackupServiceTest {
 
     /** Fetched byte by byte for hours: the node needs the disk to live, and the backup can be made elsewhere. */
     @Test
-    void shouldGiveUpWhatFillsTheDiskOfTheNode() throws IOException {
+    void shouldAbortBackupWhenDiskRunsLow() throws IOException {
         try (OutgoingBackup backup = backups.prepare(ReadConsistency.STALE, Optional.empty())) {
             reserve.measure();
             backup.writeTo(OutputStream.nullOutputStream());
-            life.write("more-than-a-segment", 1500);
+            nodeIncarnation.write("more-than-a-segment", 1500);
             wal.truncatePrefix(wal.lastIndex());
 
             assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))

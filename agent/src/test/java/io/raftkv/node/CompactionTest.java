@@ -23,11 +23,11 @@ final class CompactionTest {
     void shouldKeepOlderSnapshotsIfTheNewestIsDamaged() throws Exception {
         Path data = directory.resolve("data");
         PreparedNode prepared = new StartingNode(data, "node1", "raft.bootstrap=true").start();
-        try (NodeIncarnation life = new NodeIncarnation(prepared, 1)) {
-            life.write("old", 10);
-            PublishedSnapshot older = life.snapshot();
-            life.write("new", 10);
-            Path damaged = life.snapshot().directory().resolve("CURRENT");
+        try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 1)) {
+            nodeIncarnation.write("old", 10);
+            PublishedSnapshot older = nodeIncarnation.snapshot();
+            nodeIncarnation.write("new", 10);
+            Path damaged = nodeIncarnation.snapshot().directory().resolve("CURRENT");
             Files.write(damaged, new byte[(int) Files.size(damaged)]);
             DiskReserve full = new DiskReserve("node1", new LocalDisk(), directory, Long.MAX_VALUE);
             Compaction compaction = new Compaction(FakeBackupEngine.parts(data, prepared), new RaftEngineStub(), full);

@@ -24,7 +24,7 @@ final class DataDirMonitorTest {
             new DataDirMonitor("node2", Path.of("/var/lib/raftkv"), this::areThere, () -> safe, left::add);
     private final List<Throwable> fatal = new ArrayList<>();
     private int stops;
-    private final Consumer<Throwable> failures = files.excusing(fatal::add, () -> stops++);
+    private final Consumer<Throwable> failures = files.engineFailureHandler(fatal::add, () -> stops++);
 
     private boolean areThere() throws IOException {
         if (unknown != null) {
@@ -35,16 +35,16 @@ final class DataDirMonitorTest {
 
     private void look(int times) {
         for (int i = 0; i < times; i++) {
-            files.look();
+            files.check();
         }
     }
 
     @Test
-    void shouldLeaveOnceWhenTheOthersAreSafe() {
+    void shouldLeaveClusterOnceWhenOtherNodesAreSafe() {
         there = false;
         look(20);
 
-        assertThat(files.areProven()).isTrue();
+        assertThat(files.isLossConfirmed()).isTrue();
         assertThat(left).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo(HealthProblem.FILES_DELETED);
             assertThat(problem.text())
@@ -56,10 +56,10 @@ final class DataDirMonitorTest {
     }
 
     @Test
-    void shouldGiveOthersTheTimeToNoticeTheSame() {
+    void shouldDelayLeavingSoOtherNodesCanDetectDeletion() {
         there = false;
         look(2);
-        assertThat(files.areProven()).isTrue();
+        assertThat(files.isLossConfirmed()).isTrue();
         look(2);
         assertThat(left).isEmpty();
         look(1);
@@ -68,7 +68,7 @@ final class DataDirMonitorTest {
 
     /** As while the log starts over, or a disk fails for a moment. */
     @Test
-    void shouldBelieveNeitherOneLookNorAnError() {
+    void shouldIgnoreSingleMissedCheckAndIoErrors() {
         for (int i = 0; i < 10; i++) {
             there = false;
             look(1);
@@ -78,12 +78,12 @@ final class DataDirMonitorTest {
         unknown = new IOException("Input/output error");
         look(10);
 
-        assertThat(files.areProven()).isFalse();
+        assertThat(files.isLossConfirmed()).isFalse();
         assertThat(left).isEmpty();
     }
 
     @Test
-    void shouldStopOnlyTheEngineWhenThatFailsWithoutItsFiles() {
+    void shouldStopOnlyTheEngineWhenItFailsOnDeletedFiles() {
         there = false;
         safe = false;
         failures.accept(new NoSuchFileException("state/000012.sst"));
@@ -101,7 +101,7 @@ final class DataDirMonitorTest {
     }
 
     @Test
-    void shouldEndTheProcessForWhatDeletedFilesDoNotExplain() {
+    void shouldExitOnFailuresUnrelatedToDeletedFiles() {
         failures.accept(new IOException("Input/output error"));
         there = false;
         failures.accept(new InvariantViolation("broken"));
@@ -115,7 +115,7 @@ final class DataDirMonitorTest {
     }
 
     @Test
-    void shouldStayWithWhatItHoldsUntilTheOthersAreSafe() {
+    void shouldKeepRunningUntilOtherNodesAreSafe() {
         there = false;
         safe = false;
         look(20);

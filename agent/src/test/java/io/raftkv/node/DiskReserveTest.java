@@ -18,14 +18,14 @@ final class DiskReserveTest {
     private final DiskReserve reserve = new DiskReserve("node1", disk(), DATA, 512);
 
     @Test
-    void shouldRefuseWith507BelowTheReserveAndRecoverByItself() {
+    void shouldReturn507BelowReserveAndRecoverAutomatically() {
         reserve.measure();
-        assertThat(reserve.refusal()).isEmpty();
+        assertThat(reserve.rejection()).isEmpty();
 
         free = 511;
-        assertThat(reserve.refusal()).as("not measured yet").isEmpty();
+        assertThat(reserve.rejection()).as("not measured yet").isEmpty();
         reserve.measure();
-        assertThat(reserve.refusal()).hasValueSatisfying(refusal -> {
+        assertThat(reserve.rejection()).hasValueSatisfying(refusal -> {
             assertThat(refusal.code()).isEqualTo(ErrorCode.NO_SPACE);
             assertThat(refusal.code().httpStatus()).isEqualTo(507);
             assertThat(refusal.getMessage())
@@ -35,11 +35,11 @@ final class DiskReserveTest {
 
         free = 512;
         reserve.measure();
-        assertThat(reserve.refusal()).isEmpty();
+        assertThat(reserve.rejection()).isEmpty();
     }
 
     @Test
-    void shouldKeepTheLastFigureWhenTheDiskCannotBeMeasured() {
+    void shouldKeepLastValueWhenMeasurementFails() {
         free = 0;
         reserve.measure();
         fails = true;
@@ -49,8 +49,8 @@ final class DiskReserveTest {
     }
 
     @Test
-    void shouldAllowEverythingBeforeTheFirstLook() {
-        assertThat(reserve.refusal()).isEmpty();
+    void shouldAllowWritesBeforeFirstMeasurement() {
+        assertThat(reserve.rejection()).isEmpty();
     }
 
     /** Only its free space is asked for. */

@@ -95,7 +95,7 @@ final class FakeBackupEngine implements RaftEngine {
     }
 
     @Override
-    public void shortenLog() {
+    public void compactLog() {
         shortened++;
     }
 

@@ -17,10 +17,10 @@ final class ManualSnapshotsTest {
     private final FakeBackupEngine engine = new FakeBackupEngine(10, made::incrementAndGet);
 
     @Test
-    void shouldWaitUntilThisNodeHasWhatWasAcknowledged() {
+    void shouldWaitUntilAcknowledgedWritesAreApplied() {
         engine.confirmation = new CompletableFuture<>();
         CompletableFuture<SnapshotResult> request =
-                new ManualSnapshots(engine, Duration.ofMinutes(1), Optional::empty).make();
+                new ManualSnapshots(engine, Duration.ofMinutes(1), Optional::empty).create();
         assertThat(made).hasValue(0);
 
         engine.confirmation.complete(11L);
@@ -29,18 +29,18 @@ final class ManualSnapshotsTest {
     }
 
     @Test
-    void shouldBeMadeWithAWarningWithoutALeader() {
+    void shouldSnapshotWithWarningWhenThereIsNoLeader() {
         engine.confirmation = CompletableFuture.failedFuture(
                 new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
         assertThat(new ManualSnapshots(engine, Duration.ofMinutes(1), Optional::empty)
-                        .make()
+                        .create()
                         .join()
                         .warning())
                 .contains("may lack acknowledged writes");
 
         engine.confirmation = new CompletableFuture<>();
         assertThat(new ManualSnapshots(engine, Duration.ofMillis(1), Optional::empty)
-                        .make()
+                        .create()
                         .join()
                         .warning())
                 .contains("may lack acknowledged writes");
@@ -49,16 +49,16 @@ final class ManualSnapshotsTest {
 
     /** Who asks for a snapshot to make room gets the room, unless a member would pay for it. */
     @Test
-    void shouldFreeTheLogOrSayForWhomItIsKept() {
+    void shouldCompactLogOrReportMemberThatRetainsIt() {
         assertThat(new ManualSnapshots(engine, Duration.ofMinutes(1), Optional::empty)
-                        .make()
+                        .create()
                         .join()
                         .warning())
                 .isNull();
         assertThat(engine.shortened).isEqualTo(1);
 
         assertThat(new ManualSnapshots(engine, Duration.ofMinutes(1), () -> Optional.of("retained for node3"))
-                        .make()
+                        .create()
                         .join()
                         .warning())
                 .isEqualTo("retained for node3");

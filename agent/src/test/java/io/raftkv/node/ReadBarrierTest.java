@@ -14,18 +14,18 @@ final class ReadBarrierTest {
     private final FakeBackupEngine engine = new FakeBackupEngine(10, () -> {});
 
     @Test
-    void shouldAskAgainWhenTheEngineGivesUpBeforeTheRequest() {
+    void shouldRetryWhenEngineTimesOutBeforeRequestDeadline() {
         engine.confirmation = CompletableFuture.failedFuture(new TimeoutException("the engine's own limit"));
-        CompletableFuture<Long> read = new ReadBarrier(engine, Duration.ofMinutes(1)).pass();
+        CompletableFuture<Long> read = new ReadBarrier(engine, Duration.ofMinutes(1)).await();
 
         engine.confirmation = CompletableFuture.completedFuture(11L);
         assertThat(read.join()).isEqualTo(11);
     }
 
     @Test
-    void shouldSayThatTheTimeIsOverAndNotThatThereIsNoLeader() {
+    void shouldReportTimeoutInsteadOfNoLeader() {
         engine.confirmation = CompletableFuture.failedFuture(new TimeoutException("the engine's own limit"));
-        assertThatThrownBy(new ReadBarrier(engine, Duration.ofMillis(100)).pass()::get)
+        assertThatThrownBy(new ReadBarrier(engine, Duration.ofMillis(100)).await()::get)
                 .hasCauseInstanceOf(TimeoutException.class);
     }
 
@@ -33,7 +33,7 @@ final class ReadBarrierTest {
     void shouldNotWaitWithoutALeader() {
         engine.confirmation = CompletableFuture.failedFuture(
                 new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, "no leader"));
-        assertThatThrownBy(new ReadBarrier(engine, Duration.ofMinutes(1)).pass()::get)
+        assertThatThrownBy(new ReadBarrier(engine, Duration.ofMinutes(1)).await()::get)
                 .hasCauseInstanceOf(ProposalRejectedException.class);
     }
 }

@@ -53,7 +53,7 @@ final class ReadCacheTest {
     }
 
     @Test
-    void shouldLoseAFillThatEndsAfterTheStateWasReplaced() throws Exception {
+    void shouldDiscardFillThatCompletesAfterStateWasReplaced() throws Exception {
         ReadCache cache = cache(100, 1 << 20);
         CountDownLatch hasRead = new CountDownLatch(1);
         CountDownLatch mayStore = new CountDownLatch(1);
@@ -63,7 +63,7 @@ final class ReadCacheTest {
             return value(1, 1);
         }));
         assertThat(hasRead.await(60, TimeUnit.SECONDS)).isTrue();
-        cache.replaceAll();
+        cache.invalidateAll();
         mayStore.countDown();
         Await.result(fill);
 
@@ -71,7 +71,7 @@ final class ReadCacheTest {
     }
 
     @Test
-    void shouldFollowPutsAndDeletesOfWhatItHoldsAndKeepNothingElse() {
+    void shouldApplyPutsAndDeletesOnlyToCachedKeys() {
         ReadCache cache = cache(100, 1 << 20);
         cache.applied(KEY, value(1, 1));
         assertThat(cache.getIfPresent(KEY)).as("written, never read").isNull();
@@ -84,7 +84,7 @@ final class ReadCacheTest {
     }
 
     @Test
-    void shouldHoldItsBoundInBytesAndCountThemRight() {
+    void shouldEnforceByteLimitWithAccurateAccounting() {
         long bytesMax = 100_000;
         ReadCache cache = cache(10_000, bytesMax);
         long largest = 0;
@@ -105,7 +105,7 @@ final class ReadCacheTest {
     }
 
     @Test
-    void shouldHoldItsBoundInEntries() {
+    void shouldEnforceEntryLimit() {
         ReadCache cache = cache(10, 1 << 20);
         for (int i = 0; i < 100; i++) {
             cache.get(Bytes.utf8("key" + i), key -> value(1, 1));
@@ -124,7 +124,7 @@ final class ReadCacheTest {
     }
 
     @Test
-    void shouldReadThroughWhenItIsOff() {
+    void shouldReadThroughWhenDisabled() {
         ReadCache cache = new ReadCache(false, 10, 1000, Duration.ZERO);
         assertThat(cache.get(KEY, key -> value(1, 1)).revision()).isEqualTo(1);
         assertThat(cache.get(KEY, key -> value(2, 1)).revision()).isEqualTo(2);

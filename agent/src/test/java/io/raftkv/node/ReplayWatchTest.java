@@ -20,7 +20,7 @@ final class ReplayWatchTest {
     private long applied;
 
     @Test
-    void shouldTellTheTimeOnceTheLogIsApplied() {
+    void shouldReportReplayDurationOnceLogIsApplied() {
         ReplayTimer watch = new ReplayTimer(
                 new RaftEngineStub() {
                     @Override
@@ -38,19 +38,19 @@ final class ReplayWatchTest {
                 clock::get);
         applied = 19;
         clock.set(150);
-        assertThat(watch.hasEnded()).isFalse();
+        assertThat(watch.checkFinished()).isFalse();
         assertThat(heard).isEmpty();
 
         applied = 20;
         clock.set(180);
-        assertThat(watch.hasEnded()).isTrue();
+        assertThat(watch.checkFinished()).isTrue();
         assertThat(heard).containsExactly(80L);
     }
 
     @Test
-    void shouldNotWatchANodeThatReplaysNothing() {
+    void shouldFinishImmediatelyWithNothingToReplay() {
         ReplayTimer watch = new ReplayTimer(new StoppedEngine(3, 20), 20, NodeListener.NONE, clock::get);
 
-        assertThat(watch.hasEnded()).isTrue();
+        assertThat(watch.checkFinished()).isTrue();
     }
 }

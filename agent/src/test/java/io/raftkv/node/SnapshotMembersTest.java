@@ -23,19 +23,19 @@ import org.junit.jupiter.api.Test;
 /** A snapshot names exactly the configuration in force, with what the records know of each member. */
 final class SnapshotMembersTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
-    private final ChangeSet changes = new ChangeSet();
+    private final ChangeSet changeSet = new ChangeSet();
 
     @Test
-    void shouldNameTheConfigurationAndNobodyElse() {
+    void shouldListOnlyConfiguredMembers() {
         record("node1", "a:7000", "http://a:8080");
         record("gone", "d:7000", "http://d:8080");
-        changes.putLocal(
+        changeSet.putLocal(
                 "membership",
                 Bytes.wrap(GroupConfiguration.stable(new Membership(
                                 List.of(new PeerAddress("a", 7000), new PeerAddress("b", 7000)),
                                 List.of(new PeerAddress("c", 7000))))
                         .encode()));
-        state.commit(changes, StateHeader.EMPTY);
+        state.commit(changeSet, StateHeader.EMPTY);
 
         assertThat(SnapshotMembers.of(state))
                 .containsExactly(
@@ -45,15 +45,15 @@ final class SnapshotMembersTest {
     }
 
     @Test
-    void shouldNameNobodyBeforeAConfigurationWasNoted() {
+    void shouldListNoMembersBeforeConfigurationIsRecorded() {
         record("node1", "a:7000", "http://a:8080");
-        state.commit(changes, StateHeader.EMPTY);
+        state.commit(changeSet, StateHeader.EMPTY);
         assertThat(SnapshotMembers.of(state)).isEmpty();
     }
 
     private void record(String id, String address, String http) {
         Mutation.Put put = (Mutation.Put)
                 MemberDirectory.put(new MemberRecord(TestNodeDescriptions.at(id, address, http), MemberIntent.VOTER));
-        changes.put(KeyNamespace.SYSTEM, put.key(), new StoredValue(1, put.value()));
+        changeSet.put(KeyNamespace.SYSTEM, put.key(), new StoredValue(1, put.value()));
     }
 }

@@ -42,7 +42,7 @@ final class SnapshotSchedulerTest {
     }
 
     @Test
-    void shouldNotMakeAMemberBeginAgainAsLongAsClientsCanWrite() {
+    void shouldNotRestartSnapshotTransferWhileClientsCanWrite() {
         sending = true;
         assertThat(isSnapshotMade()).isFalse();
 
@@ -63,7 +63,7 @@ final class SnapshotSchedulerTest {
 
     /** Nobody can write, so there would never be enough operations. */
     @Test
-    void shouldLetTheLogGoThatKeepsClientsFromWriting() {
+    void shouldSnapshotToFreeWalSpaceBelowDiskReserve() {
         free = RESERVE / 2;
         operations = 1;
         assertThat(isSnapshotMade()).isTrue();
@@ -72,7 +72,7 @@ final class SnapshotSchedulerTest {
     }
 
     @Test
-    void shouldNotMakeSnapshotAfterSnapshotWhereOthersFilledTheDisk() {
+    void shouldNotSnapshotRepeatedlyWhenOtherFilesFillTheDisk() {
         free = RESERVE / 2;
         deletableLog = RESERVE / 4;
         operations = 1;
@@ -100,7 +100,7 @@ final class SnapshotSchedulerTest {
             }
 
             @Override
-            public void shortenLog() {
+            public void compactLog() {
                 logShortened = true;
             }
         };
@@ -114,7 +114,7 @@ final class SnapshotSchedulerTest {
         SnapshotPolicy policy = new SnapshotPolicy(ENOUGH_OPERATIONS, Duration.ZERO, Duration.ZERO);
         new SnapshotScheduler(
                         engine, state, policy, reserve, () -> deletableLog, index -> deletableLog, NodeListener.NONE)
-                .look();
+                .check();
         return made[0];
     }
 

@@ -43,7 +43,7 @@ final class SnapshotScrubberTest {
     };
 
     @Test
-    void shouldReadTheNewestSnapshotBackEachDayAndNameWhatIsDamaged() throws Exception {
+    void shouldVerifyNewestSnapshotDailyAndReportCorruption() throws Exception {
         SnapshotStore store = new SnapshotStore(disk, directory);
         PublishedSnapshot snapshot = snapshot(store);
         long size = snapshot.manifest().files().stream()
@@ -51,10 +51,10 @@ final class SnapshotScrubberTest {
                 .sum();
         try (SnapshotScrubber scrub =
                 new SnapshotScrubber(disk, store, () -> Optional.of(snapshot), listener, nanos::get)) {
-            scrub.look();
+            scrub.scrubIfDue();
             nanos.addAndGet(Duration.ofHours(1).toNanos());
-            scrub.look();
-            scrub.look();
+            scrub.scrubIfDue();
+            scrub.scrubIfDue();
             assertThat(results.poll(1, TimeUnit.MINUTES)).isEqualTo(new Result(size, 0));
 
             SnapshotFileEntry largest = snapshot.manifest().files().stream()
@@ -65,7 +65,7 @@ final class SnapshotScrubberTest {
             bytes[bytes.length / 2] ^= 1;
             Files.write(file, bytes);
             nanos.addAndGet(Duration.ofDays(1).toNanos());
-            scrub.look();
+            scrub.scrubIfDue();
             assertThat(results.poll(1, TimeUnit.MINUTES)).isEqualTo(new Result(size, 1));
             assertThat(results).isEmpty();
         }

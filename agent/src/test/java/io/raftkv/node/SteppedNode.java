@@ -77,14 +77,14 @@ public final class SteppedNode {
     private final DivergenceDetector hashes;
     private final NodeFencer fence;
     private final RaftEngine engine;
-    private final LeaderTracker leadership;
+    private final LeaderTracker leaderTracker;
     private final Proposer proposer;
     private final EpochInitializer epoch;
     private final JoinProcedure joining;
     private final RemoveProcedure removal;
     private final MembershipReconciler intents;
     private final MatchIndexRecorder reach;
-    private final HelloHandler introductions;
+    private final HelloHandler helloHandler;
     private final HelloSender exchange;
     private final MembershipService service;
     private final ReplicatedKvService keyValues;
@@ -121,15 +121,16 @@ public final class SteppedNode {
         LongSupplier clockNanos = () -> clockMillis.getAsLong() * 1_000_000;
         gate.close(NotServingReason.STARTING, new HealthProblem(HealthProblem.STARTING, "this node is starting"));
         directory.load(keySpace);
-        MatchIndexStore reachRecord = new MatchIndexStore();
-        reachRecord.load(keySpace);
-        reachRecord.search(prepared.wal().wal(), keySpace.header().applied().index());
+        MatchIndexStore matchIndexStore = new MatchIndexStore();
+        matchIndexStore.load(keySpace);
+        matchIndexStore.scanWal(
+                prepared.wal().wal(), keySpace.header().applied().index());
         RaftEngine none = new StoppedEngine(
                 keySpace.header().applied().index(), prepared.wal().wal().lastIndex());
         fence = new NodeFencer(
-                self, none, gate, () -> directory.records(self), prepared.identityFile(), fatal, Runnable::run);
-        fence.recall(identity.ahead());
-        hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::diverged, raised -> {});
+                self, none, gate, () -> directory.hasRecordOf(self), prepared.identityFile(), fatal, Runnable::run);
+        fence.restoreSuspension(identity.ahead());
+        hashes = new DivergenceDetector(self.nodeId(), directory::voters, fence::onDivergence, raised -> {});
         ReplicatedState state = new HashingState(
                 new PersistentReplicatedState(
                         disk,
@@ -141,10 +142,11 @@ public final class SteppedNode {
                 HASH_INTERVAL_ENTRIES);
         ReadCache cache = new ReadCache(false, 0, 0, NO_TIME);
         EngineEventDispatcher events = new EngineEventDispatcher(
-                keySpace, cache, List.of(directory, reachRecord), Optional.empty(), NodeListener.NONE, fatal);
-        PeerUrls urls = new PeerUrls(self, directory, reachRecord, config.raft().joinAddr());
+                keySpace, cache, List.of(directory, matchIndexStore), Optional.empty(), NodeListener.NONE, fatal);
+        PeerUrls urls =
+                new PeerUrls(self, directory, matchIndexStore, config.raft().joinAddr());
         StartupFenceCheck inquiry = new StartupFenceCheck(self, keySpace.header(), contacts);
-        engine = inquiry.mayTakePart(
+        engine = inquiry.mayParticipate(
                         Optional.ofNullable(identity.fence()),
                         urls.beforeStart(prepared.membersOnDisk()),
                         NO_TIME,
@@ -152,9 +154,9 @@ public final class SteppedNode {
                         gate)
                 ? engineMaker.make(state, events)
                 : none;
-        fence.watch(engine);
+        fence.attachEngine(engine);
 
-        leadership = new LeaderTracker(engine, directory);
+        leaderTracker = new LeaderTracker(engine, directory);
         proposer = Proposer.onDemand(
                 engine,
                 new ProposerOptions(true, 4, 1 << 20, Duration.ofMillis(5), 1000),
@@ -162,12 +164,12 @@ public final class SteppedNode {
                 () -> ClockReading.NONE,
                 clockNanos,
                 this::proposeAtOnce);
-        CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, LONG);
+        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, LONG);
         PeerHelloCache peers = new PeerHelloCache(clockNanos);
         ClusterView view = new ClusterView(self, engine, directory, peers, new MatchIndexStore(), NO_TIME);
-        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, NO_TIME, LONG);
+        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leaderTracker, NO_TIME, LONG);
         BooleanSupplier upToDate = () -> events.leadsIn(engine.status().term());
-        MembershipWriter changes = new MembershipWriter(engine, writer, leadership, upToDate, LONG);
+        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, upToDate, LONG);
         epoch = new EpochInitializer(self, engine, keySpace, directory, new LeaseRecord(), List::of, LONG);
         joining = new JoinProcedure(self, true, directory, changes, new FakeAgents(Optional.empty(), false), Map::of);
         removal = new RemoveProcedure(self, directory, changes, transfer);
@@ -178,20 +180,28 @@ public final class SteppedNode {
                 engine,
                 prepared.wal().wal(),
                 directory,
-                reachRecord,
+                matchIndexStore,
                 changes,
                 upToDate,
                 () -> keySpace.header().revision(),
                 clockNanos);
-        introductions =
-                new HelloHandler(self, engine, directory, gate, hashes, reachRecord, peers, fence, intents, () -> null);
-        exchange = new HelloSender(contacts, urls, introductions::mine, introductions::answered);
+        helloHandler = new HelloHandler(
+                self, engine, directory, gate, hashes, matchIndexStore, peers, fence, intents, () -> null);
+        exchange = new HelloSender(contacts, urls, helloHandler::localHello, helloHandler::onResponse);
         HelloVerifier askingBack = new HelloVerifier(
-                self, true, directory, contacts, introductions::mine, introductions::answered, clockNanos);
-        service =
-                new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
+                self, true, directory, contacts, helloHandler::localHello, helloHandler::onResponse, clockNanos);
+        service = new MembershipService(null, gate, null, null, null, null, null, null, helloHandler, askingBack, null);
         keyValues = new ReplicatedKvService(
-                engine, writer, keySpace, cache, gate, Optional::empty, leadership, Runnable::run, Runnable::run, LONG);
+                engine,
+                writer,
+                keySpace,
+                cache,
+                gate,
+                Optional::empty,
+                leaderTracker,
+                Runnable::run,
+                Runnable::run,
+                LONG);
     }
 
     private boolean atOnce;
@@ -216,7 +226,7 @@ public final class SteppedNode {
     }
 
     public boolean isSilenced() {
-        return fence.isSilenced();
+        return fence.isFenced();
     }
 
     /** Whether some replica was seen to differ. */
@@ -235,12 +245,12 @@ public final class SteppedNode {
 
     /** One round of hellos. */
     public void exchange() {
-        exchange.onceNow(NO_TIME);
+        exchange.sendAndWait(NO_TIME);
     }
 
     /** What the node does for itself every second. */
     public void look() {
-        fence.look(directory.contents());
+        fence.dropFormerMembers(directory.contents());
         if (epoch.isOpen()) {
             gate.open(NotServingReason.STARTING);
         }
@@ -249,18 +259,18 @@ public final class SteppedNode {
     /** The leader's look after its cluster; the engine must carry out what it is asked before it returns. */
     public void carryOn() {
         waiting(() -> {
-            intents.carryOn();
-            reach.look();
+            intents.reconcile();
+            reach.recordIfDue();
             return null;
         });
     }
 
     public JoinResponse join(JoinRequest request) {
-        return asLeader(gate.faultRefusal(), () -> joining.join(request, true));
+        return asLeader(gate.faultRejection(), () -> joining.join(request, true));
     }
 
     public void remove(String nodeId) {
-        asLeader(gate.removalRefusal(), () -> removal.remove(new RemoveRequest(nodeId, null)));
+        asLeader(gate.removalRejection(), () -> removal.remove(new RemoveRequest(nodeId, null)));
     }
 
     /** The highest boot counter that this node's state holds of a member, 0 for none. */
@@ -285,7 +295,7 @@ public final class SteppedNode {
     }
 
     private <T> T asLeader(Optional<ApiException> byGate, java.util.concurrent.Callable<T> request) {
-        byGate.or(leadership::notLeader).ifPresent(refusal -> {
+        byGate.or(leaderTracker::notLeader).ifPresent(refusal -> {
             throw refusal;
         });
         return waiting(request);

@@ -18,12 +18,12 @@ final class ThrottledReadIndexTest {
     }
 
     @Test
-    void shouldLetThoseShareARoundWhoComeRightAfterOne() {
+    void shouldCoalesceCallersThatArriveRightAfterRound() {
         ThrottledReadIndex rounds = rounds(Duration.ofMinutes(1));
 
         assertThat(rounds.join()).isCompletedWithValue(1L);
         List<CompletableFuture<Long>> waiting = Stream.generate(rounds::join)
-                .limit(ThrottledReadIndex.CALLERS - 1)
+                .limit(ThrottledReadIndex.BATCH_SIZE - 1)
                 .toList();
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
@@ -32,7 +32,7 @@ final class ThrottledReadIndexTest {
     }
 
     @Test
-    void shouldGiveALoneCallerARoundThatBeginsAfterItsCall() {
+    void shouldStartFreshRoundForSingleCaller() {
         ThrottledReadIndex rounds = rounds(Duration.ofMillis(2));
 
         for (long round = 1; round <= 5; round++) {

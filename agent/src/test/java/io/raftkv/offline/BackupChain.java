@@ -40,37 +40,37 @@ final class BackupChain {
     BackupChain(Path home, long seed) throws Exception {
         data = home.resolve("node1");
         random = new Random(seed);
-        try (NodeIncarnation life =
+        try (NodeIncarnation nodeIncarnation =
                 StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
-            write(life, ENTRIES);
-            snapshotIndex = life.snapshot().manifest().index();
-            write(life, ENTRIES);
+            write(nodeIncarnation, ENTRIES);
+            snapshotIndex = nodeIncarnation.snapshot().manifest().index();
+            write(nodeIncarnation, ENTRIES);
         }
-        try (NodeIncarnation life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
-            write(life, ENTRIES);
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+            write(nodeIncarnation, ENTRIES);
             // Carries no time: it has that of the entry before.
-            life.members("node1=node1:7000", "node2=node2:7000");
-            note(life, stamps.lastEntry().getValue());
-            write(life, ENTRIES);
-            lastIndex = life.appliedIndex();
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000");
+            note(nodeIncarnation, stamps.lastEntry().getValue());
+            write(nodeIncarnation, ENTRIES);
+            lastIndex = nodeIncarnation.appliedIndex();
         }
         backUp(home);
     }
 
-    private void write(NodeIncarnation life, int entries) throws IOException {
+    private void write(NodeIncarnation nodeIncarnation, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             Bytes key = Bytes.utf8("key" + random.nextInt(40));
-            life.commit(List.of(
+            nodeIncarnation.commit(List.of(
                     random.nextInt(4) == 0
                             ? new Mutation.Delete(key)
                             : new Mutation.Put(key, Bytes.utf8("x".repeat(random.nextInt(3000))))));
-            note(life, FIRST_STAMP + life.appliedIndex());
+            note(nodeIncarnation, FIRST_STAMP + nodeIncarnation.appliedIndex());
         }
     }
 
-    private void note(NodeIncarnation life, long stampMillis) {
-        long index = life.appliedIndex();
-        states.put(index, new ArchivedState(index, life.content().size(), life.stateHash()));
+    private void note(NodeIncarnation nodeIncarnation, long stampMillis) {
+        long index = nodeIncarnation.appliedIndex();
+        states.put(index, new ArchivedState(index, nodeIncarnation.content().size(), nodeIncarnation.stateHash()));
         stamps.put(index, stampMillis);
     }
 

@@ -152,7 +152,7 @@ class IntegrityCheckerTest {
 
     @ParameterizedTest
     @MethodSource("damages")
-    void shouldNameEveryDamage(Damage damage) throws Exception {
+    void shouldReportEveryKindOfDamage(Damage damage) throws Exception {
         Path copy = node.copyTo(temporary.resolve("data"));
         damage.spoiling().spoil(copy);
 

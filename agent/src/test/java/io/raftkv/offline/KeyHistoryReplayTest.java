@@ -55,7 +55,7 @@ class KeyHistoryReplayTest {
      * difference of the states around it.
      */
     @Test
-    void shouldTellEachChangeOnceWhateverPartsOfTheLogAreLeft() throws Exception {
+    void shouldReportEachChangeOnceFromAnyRemainingLogParts() throws Exception {
         long seed = Long.getLong("raftkv.history.seed", new Random().nextLong());
         System.out.println("KeyHistoryReplayTest: -Draftkv.history.seed=" + seed);
         for (int round = 0; round < ROUNDS; round++) {
@@ -69,7 +69,7 @@ class KeyHistoryReplayTest {
                 Path data = log.cut(part, parts.resolve("data-" + part.from() + "-" + part.to()));
                 Path kept = parts.resolve("state-" + part.from() + "-" + part.to());
                 history(data, HistoryKeyFilter.of(List.of(), List.of(KeyRange.ALL)), heard)
-                        .tell(new ReplayPeriod(Optional.empty(), Optional.empty()), state, Optional.of(kept));
+                        .replay(new ReplayPeriod(Optional.empty(), Optional.empty()), state, Optional.of(kept));
                 state = Optional.of(kept);
                 heard.requireAll(part);
             }
@@ -115,21 +115,21 @@ class KeyHistoryReplayTest {
         WrittenLog(Path data, Random random) throws Exception {
             this.data = data;
             this.random = random;
-            try (NodeIncarnation life =
+            try (NodeIncarnation nodeIncarnation =
                     StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
-                revision = life.header().revision();
+                revision = nodeIncarnation.header().revision();
                 for (int i = 0; i < 150; i++) {
                     if (i % 30 == 20) {
-                        SnapshotManifest manifest = life.snapshot().manifest();
+                        SnapshotManifest manifest = nodeIncarnation.snapshot().manifest();
                         snapshots.put(manifest.index(), manifest);
                     }
                     List<Command> commands = new ArrayList<>();
                     for (int count = random.nextInt(3); count >= 0; count--) {
-                        commands.add(write(life.appliedIndex() + 1));
+                        commands.add(write(nodeIncarnation.appliedIndex() + 1));
                     }
-                    life.commitTogether(commands);
+                    nodeIncarnation.commitTogether(commands);
                 }
-                end = life.appliedIndex();
+                end = nodeIncarnation.appliedIndex();
             }
         }
 
@@ -213,7 +213,7 @@ class KeyHistoryReplayTest {
         }
 
         @Override
-        public void begins(StateHeader state, boolean continues, boolean complete) {
+        public void onStart(StateHeader state, boolean continues, boolean complete) {
             begun = state.applied().index();
             continued = continues;
             if (complete) {
@@ -222,12 +222,12 @@ class KeyHistoryReplayTest {
         }
 
         @Override
-        public void differs(Bytes key, StoredValue before, StoredValue after) {
+        public void onDifference(Bytes key, StoredValue before, StoredValue after) {
             differences.put(key.toUtf8(), after == null ? null : seen(0, after.revision(), key, after));
         }
 
         @Override
-        public void changed(KeyChange change) {
+        public void onChange(KeyChange change) {
             assertThat(change.stampMillis())
                     .isEqualTo(FIRST_STAMP + change.position().index());
             changes.add(seen(change.position().index(), change.revision(), change.key(), change.after()));
@@ -242,7 +242,7 @@ class KeyHistoryReplayTest {
         }
 
         @Override
-        public void ends(StateHeader state) {
+        public void onEnd(StateHeader state) {
             assertThat(state.applied().index()).isGreaterThanOrEqualTo(begun);
         }
 
@@ -277,16 +277,16 @@ class KeyHistoryReplayTest {
 
     /** What somebody sees who looks into a stopped node. */
     @Test
-    void shouldPrintWhatHappenedToTheKeysThatWereNamed() throws Exception {
+    void shouldPrintHistoryOfRequestedKeys() throws Exception {
         Path data = home.resolve("node1");
         long before;
-        try (NodeIncarnation life =
+        try (NodeIncarnation nodeIncarnation =
                 StoppedNodeFixture.node(data).with("raft.bootstrap", "true").live(StoppedNodeFixture.TERM)) {
-            life.write("other", 3).commit(List.of(put("app/é", "älter")));
-            life.snapshot();
-            before = life.appliedIndex();
-            life.commit(List.of(put("app/é", "newer"), put("application", "x")));
-            life.commit(List.of(new Mutation.Delete(Bytes.utf8("app/é"))));
+            nodeIncarnation.write("other", 3).commit(List.of(put("app/é", "älter")));
+            nodeIncarnation.snapshot();
+            before = nodeIncarnation.appliedIndex();
+            nodeIncarnation.commit(List.of(put("app/é", "newer"), put("application", "x")));
+            nodeIncarnation.commit(List.of(new Mutation.Delete(Bytes.utf8("app/é"))));
         }
         Instant since = Instant.ofEpochMilli(FIRST_STAMP + before + 1);
 

@@ -20,13 +20,13 @@ class KeySampleTest {
     private final MemoryKeySpace state = new MemoryKeySpace();
 
     KeySampleTest() {
-        ChangeSet changes = new ChangeSet();
+        ChangeSet changeSet = new ChangeSet();
         for (int i = 0; i < KEYS; i++) {
-            changes.put(
+            changeSet.put(
                     KeyNamespace.DATA, Bytes.utf8("key%02d".formatted(i)), new StoredValue(i + 1, Bytes.utf8("v" + i)));
         }
-        changes.put(KeyNamespace.SYSTEM, Bytes.utf8("record"), new StoredValue(100, Bytes.utf8("not for clients")));
-        state.commit(changes, state.header());
+        changeSet.put(KeyNamespace.SYSTEM, Bytes.utf8("record"), new StoredValue(100, Bytes.utf8("not for clients")));
+        state.commit(changeSet, state.header());
     }
 
     private List<SamplingReader.SampledKey> sample(int size, long seed) {

@@ -55,7 +55,7 @@ class OfflineBackupTest {
     }
 
     @Test
-    void shouldTakeWhatIsKnownToBeCommittedOfAMember() throws Exception {
+    void shouldBackUpOnlyEntriesKnownToBeCommitted() throws Exception {
         Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
 
         VerifiedBackup backup = backUp(node.data);
@@ -76,7 +76,7 @@ class OfflineBackupTest {
     }
 
     @Test
-    void shouldPassOverADamagedSnapshotWhereTheLogReachesAsFar() throws Exception {
+    void shouldSkipCorruptSnapshotWhenLogCoversIt() throws Exception {
         Path copy = node.copyTo(temporary.resolve("damaged"));
         StoppedNodeFixture.flip(node.newestTableOf(copy, node.secondSnapshotIndex), 100);
 
@@ -100,7 +100,7 @@ class OfflineBackupTest {
     }
 
     @Test
-    void shouldMakeTheSnapshotThatANodeNeverMade() throws Exception {
+    void shouldBuildSnapshotWhenNodeHasNone() throws Exception {
         Path copy = node.copyTo(temporary.resolve("young"));
         new LocalDisk().deleteTree(copy.resolve("snapshots"));
         Path work = java.nio.file.Files.createDirectory(temporary.resolve("work"));
@@ -118,7 +118,7 @@ class OfflineBackupTest {
     }
 
     @Test
-    void shouldReplaceNoArchive() throws Exception {
+    void shouldNotOverwriteExistingArchive() throws Exception {
         backUp(node.data);
 
         assertThat(run("backup", node.data, temporary.resolve("backup.tar.gz")).exitCode())
@@ -126,7 +126,7 @@ class OfflineBackupTest {
     }
 
     @Test
-    void shouldCountWhatChangedFromOneSnapshotToAnother() throws Exception {
+    void shouldCountChangesBetweenSnapshots() throws Exception {
         Path first = node.data.resolve("snapshots/snapshot-" + node.firstSnapshotIndex);
 
         JsonNode there = Json.mapper()

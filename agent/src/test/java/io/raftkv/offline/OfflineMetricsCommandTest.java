@@ -23,7 +23,7 @@ final class OfflineMetricsCommandTest {
     private Path data;
 
     @Test
-    void shouldReadTheHistoryOfTheServiceAndNotThatOfAnEarlierStartByHand(@TempDir Path links) throws IOException {
+    void shouldPreferServiceHistoryOverEarlierManualRun(@TempDir Path links) throws IOException {
         started(data, data, "by-hand", 100);
         started(cache, data, "service", 10);
         Path link = Files.createSymbolicLink(links.resolve("data"), data);
@@ -32,7 +32,7 @@ final class OfflineMetricsCommandTest {
     }
 
     @Test
-    void shouldReadItAlsoWhenTheDataDirectoryIsGone() throws IOException {
+    void shouldReadHistoryWhenDataDirectoryIsMissing() throws IOException {
         started(cache, data.resolve("gone"), "service", 10);
 
         assertThat(run("past", "--cache-dir", cache, data.resolve("gone") + "/").out())
@@ -40,7 +40,7 @@ final class OfflineMetricsCommandTest {
     }
 
     @Test
-    void shouldNotTakeTheServiceOfThisMachineForAPlayground() throws IOException {
+    void shouldNotUseServiceHistoryForPlayground() throws IOException {
         started(cache, Path.of("/var/lib/raftkv"), "service", 10);
         assertThat(run("past", "--cache-dir", cache, data).exitCode()).isEqualTo(AgentExitCode.NOT_FOUND.value());
 
@@ -50,8 +50,8 @@ final class OfflineMetricsCommandTest {
 
     private static void started(Path place, Path dataDirectory, String version, int secondsAgo) throws IOException {
         Instant then = Instant.now().minusSeconds(secondsAgo);
-        try (HistoryFile past = HistoryFile.toWrite(place)) {
-            past.add(HistoryEvent.of(
+        try (HistoryFile historyFile = HistoryFile.openForWriting(place)) {
+            historyFile.add(HistoryEvent.of(
                     then, HistoryEvent.STARTED, "version", version, HistoryFile.DATA_DIRECTORY, dataDirectory));
         }
         Files.setLastModifiedTime(place.resolve(HistoryFile.FILE_NAME), FileTime.from(then));

@@ -32,7 +32,7 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldChangeNoByteWhenItOnlyLooks() throws IOException {
+    void shouldNotModifyFilesInReadOnlyCommands() throws IOException {
         Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
 
         assertThat(run("inspect", node.data).exitCode()).isZero();
@@ -45,7 +45,7 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldSayWhatAStoppedNodeIsAndHolds() throws IOException {
+    void shouldReportIdentityAndContentsOfStoppedNode() throws IOException {
         JsonNode seen = json(run("inspect", "-o", "json", node.data));
 
         assertThat(seen.path("node_id").asText()).isEqualTo("node1");
@@ -66,7 +66,7 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldReportATornTailAndLeaveIt() throws IOException {
+    void shouldReportTornTailWithoutRepairingIt() throws IOException {
         Path torn = tornCopy();
         Map<String, String> before = StoppedNodeFixture.everyByte(torn);
 
@@ -112,7 +112,7 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldNameTheIndexesThatCanBeReached() {
+    void shouldReportAvailableIndexRange() {
         Ended ended = run("hash", "--at-index", node.lastIndex + 1, node.data);
 
         assertThat(ended.exitCode()).isEqualTo(4);
@@ -120,7 +120,7 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldCompareTwoMembersAtTheLastIndexThatTheyShare() throws Exception {
+    void shouldCompareMembersAtLastCommonIndex() throws Exception {
         Path ahead = node.copyTo(temporary.resolve("ahead"));
         writeOn(ahead, "more");
 
@@ -149,18 +149,18 @@ class OfflineReadingTest {
     }
 
     @Test
-    void shouldNotCompareMembersOfTwoClusters() throws Exception {
+    void shouldNotCompareMembersOfDifferentClusters() throws Exception {
         Path stranger = temporary.resolve("stranger");
-        try (NodeIncarnation life =
+        try (NodeIncarnation nodeIncarnation =
                 StoppedNodeFixture.node(stranger).with("raft.bootstrap", "true").live(1)) {
-            life.write("a", 1);
+            nodeIncarnation.write("a", 1);
         }
 
         assertThat(run("diff", node.data, stranger).exitCode()).isEqualTo(6);
     }
 
     @Test
-    void shouldRefuseWhatIsNoStoppedNode() throws Exception {
+    void shouldRejectMissingEmptyOrLockedDataDirectory() throws Exception {
         assertThat(run("inspect", temporary.resolve("nowhere")).exitCode()).isEqualTo(4);
         assertThat(run("inspect", temporary).exitCode()).isEqualTo(4);
         assertThat(run("inspect", Files.createFile(temporary.resolve("file"))).exitCode())
@@ -169,8 +169,8 @@ class OfflineReadingTest {
         assertThat(temporary.resolve("nowhere")).doesNotExist();
 
         Path used = node.copyTo(temporary.resolve("used"));
-        try (NodeIncarnation life = StoppedNodeFixture.node(used).live(StoppedNodeFixture.TERM + 1)) {
-            assertThat(life.appliedIndex()).isPositive();
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(used).live(StoppedNodeFixture.TERM + 1)) {
+            assertThat(nodeIncarnation.appliedIndex()).isPositive();
             for (String command : new String[] {"inspect", "check", "hash", "recover"}) {
                 Ended ended = run(command, used);
                 assertThat(ended.exitCode()).as(command).isEqualTo(9);
@@ -180,8 +180,8 @@ class OfflineReadingTest {
     }
 
     private static void writeOn(Path data, String name) throws Exception {
-        try (NodeIncarnation life = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
-            life.write(name, 3);
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(data).live(StoppedNodeFixture.TERM + 1)) {
+            nodeIncarnation.write(name, 3);
         }
     }
 

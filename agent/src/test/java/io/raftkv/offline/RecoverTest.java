@@ -51,7 +51,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldGoOnAloneWithEverythingUnderAHigherEpoch() throws Exception {
+    void shouldRecoverAsSingleVoterWithAllDataInHigherEpoch() throws Exception {
         Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
 
         assertThat(ended.exitCode()).as(ended.err()).isZero();
@@ -60,18 +60,18 @@ class RecoverTest {
         assertThat(after.clusterId()).isEqualTo(before.clusterId());
         assertThat(after.instanceId()).isEqualTo(before.instanceId());
         assertThat(after.epoch()).isGreaterThan(before.epoch());
-        assertThat(after.foundingIndex()).isEqualTo(node.lastIndex);
+        assertThat(after.bootstrapIndex()).isEqualTo(node.lastIndex);
         try (PreparedNode prepared = StoppedNodeFixture.node(data).start();
-                NodeIncarnation life = new NodeIncarnation(prepared, StoppedNodeFixture.TERM + 2)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, StoppedNodeFixture.TERM + 2)) {
             assertThat(prepared.initialMembership().voters()).hasToString("[node1:7000]");
-            assertThat(life.stateHash()).isEqualTo(node.stateHash);
-            life.write("after", 2);
+            assertThat(nodeIncarnation.stateHash()).isEqualTo(node.stateHash);
+            nodeIncarnation.write("after", 2);
         }
         assertThat(run("check", data).exitCode()).isZero();
     }
 
     @Test
-    void shouldKeepWhatItReplaces() throws Exception {
+    void shouldSetAsideReplacedFiles() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
 
         try (var kept = Files.walk(data.resolve("set-aside"))) {
@@ -82,7 +82,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldBeAskedForByTheNameOfTheClusterOnly() throws IOException {
+    void shouldRequireClusterIdAsConfirmation() throws IOException {
         Map<String, String> untouched = StoppedNodeFixture.everyByte(data);
 
         Ended silent = run("recover", data);
@@ -96,7 +96,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldFindNothingToDoTheSecondTime() throws Exception {
+    void shouldBeIdempotent() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         StoredIdentity once = identity(data);
 
@@ -108,13 +108,13 @@ class RecoverTest {
     }
 
     @Test
-    void shouldEndRightWhenItIsRunAgainAfterAFailureAtAnyPoint() throws Exception {
+    void shouldCompleteOnRetryAfterFailureAtAnyStep() throws Exception {
         int step = 1;
         for (boolean completed = false; !completed; step++) {
             Path copy = node.copyTo(temporary.resolve("step" + step));
             FailingDisk failing = new FailingDisk(DISK, step);
             try {
-                ForcedRecovery.of(failing.disk(), copy, Instant.now()).carryOut();
+                ForcedRecovery.of(failing.disk(), copy, Instant.now()).execute();
                 completed = true;
             } catch (IOException expected) {
                 assertThat(expected).hasMessage(FailingDisk.MESSAGE);
@@ -150,8 +150,8 @@ class RecoverTest {
     }
 
     @Test
-    void shouldNotLetAFencedMemberOpenASecondHistory() throws Exception {
-        new IdentityFile(DISK, data.resolve("raft")).fence(FenceReason.SUPERSEDED, 99, "node2");
+    void shouldRefuseToRecoverFencedMember() throws Exception {
+        new IdentityFile(DISK, data.resolve("raft")).saveFence(FenceReason.SUPERSEDED, 99, "node2");
 
         Ended ended = run("recover", "--accept-data-loss=" + before.clusterId(), data);
 
@@ -171,7 +171,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldTakeARecoveryBackUntilTheMemberIsStarted() throws Exception {
+    void shouldAllowRollbackUntilMemberIsStarted() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         long raised =
                 DataDirectoryReport.of(DISK, data).termAndVote().orElseThrow().term();
@@ -195,7 +195,7 @@ class RecoverTest {
     }
 
     @Test
-    void shouldNotTakeBackWhatAnAgentHasWorkedWith() throws Exception {
+    void shouldRefuseRollbackAfterAgentHasStarted() throws Exception {
         run("recover", "--accept-data-loss=" + before.clusterId(), data);
         StoppedNodeFixture.node(data).start().close();
         StoredIdentity started = identity(data);

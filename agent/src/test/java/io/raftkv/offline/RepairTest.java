@@ -51,7 +51,7 @@ class RepairTest {
     }
 
     @Test
-    void shouldCopyAWholeDirectoryWhole() throws Exception {
+    void shouldSalvageEverythingFromIntactDirectory() throws Exception {
         JsonNode saved = json(run("repair", "-o", "json", "--to", temporary.resolve("saved"), node.data));
 
         assertThat(saved.path("last_index").asLong()).isEqualTo(node.lastIndex);
@@ -62,20 +62,20 @@ class RepairTest {
     }
 
     @Test
-    void shouldLetANodeFoundOnWhatWasSaved() throws Exception {
+    void shouldAllowBootstrapFromSalvagedData() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         flip(segments(damaged).get(0), 200);
         run("repair", "--to", temporary.resolve("saved"), damaged);
 
-        try (NodeIncarnation life = StoppedNodeFixture.node(temporary.resolve("saved"))
+        try (NodeIncarnation nodeIncarnation = StoppedNodeFixture.node(temporary.resolve("saved"))
                 .with("raft.bootstrap", "true")
                 .live(StoppedNodeFixture.TERM + 1)) {
-            assertThat(life.content()).hasSize(45);
+            assertThat(nodeIncarnation.content()).hasSize(45);
         }
     }
 
     @Test
-    void shouldStandOnTheSnapshotWhenWhatItCoversIsDamaged() throws Exception {
+    void shouldUseSnapshotWhenCoveredLogIsCorrupt() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         flip(segments(damaged).get(0), 200);
 
@@ -86,7 +86,7 @@ class RepairTest {
     }
 
     @Test
-    void shouldFallBackToWhatIsWholeAndNameWhatIsNot() throws Exception {
+    void shouldFallBackToIntactDataAndReportCorruptFiles() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         flip(node.newestTableOf(damaged, node.secondSnapshotIndex), 100);
         List<Path> segments = segments(damaged);
@@ -101,7 +101,7 @@ class RepairTest {
     }
 
     @Test
-    void shouldSaveAllThatStandsBeforeASegmentWhoseHeaderIsGone() throws Exception {
+    void shouldSalvageEntriesBeforeSegmentWithMissingHeader() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         new LocalDisk().deleteTree(damaged.resolve("snapshots"));
         Path third = segments(damaged).get(2);
@@ -114,7 +114,7 @@ class RepairTest {
     }
 
     @Test
-    void shouldShowAndWriteNothingInADryRun() throws Exception {
+    void shouldReportWithoutWritingInDryRun() throws Exception {
         Map<String, String> before = StoppedNodeFixture.everyByte(node.data);
 
         Ended ended = run("repair", "--dry-run", "--to", temporary.resolve("saved"), node.data);
@@ -126,7 +126,7 @@ class RepairTest {
 
     /** A node that founded twice on one snapshot: the second epoch's log does not know the snapshot's term either. */
     @Test
-    void shouldSaveALogThatChangedItsEpochBeforeItsFirstEntry() throws Exception {
+    void shouldSalvageLogWhoseEpochChangedBeforeFirstEntry() throws Exception {
         Path twice = temporary.resolve("twice");
         Path snapshot = node.data.resolve("snapshots/snapshot-" + node.secondSnapshotIndex);
         Files.createDirectories(twice.resolve("snapshots"));
@@ -134,8 +134,8 @@ class RepairTest {
         StartingNode founder = StoppedNodeFixture.node(twice).with("raft.bootstrap", "true");
         founder.start().close();
         new LocalDisk().deleteTree(twice.resolve("raft"));
-        try (NodeIncarnation life = founder.live(StoppedNodeFixture.TERM + 1)) {
-            life.write("after", 5);
+        try (NodeIncarnation nodeIncarnation = founder.live(StoppedNodeFixture.TERM + 1)) {
+            nodeIncarnation.write("after", 5);
         }
         long last = json(run("hash", "-o", "json", twice)).path("index").asLong();
         assertThat(last).isGreaterThan(node.secondSnapshotIndex);
@@ -159,7 +159,7 @@ class RepairTest {
     }
 
     @Test
-    void shouldSayWhenNothingCanBeSaved() throws Exception {
+    void shouldReportWhenNothingCanBeSalvaged() throws Exception {
         Path damaged = node.copyTo(temporary.resolve("damaged"));
         new LocalDisk().deleteTree(damaged.resolve("snapshots"));
         flip(segments(damaged).get(0), 0);
@@ -173,7 +173,7 @@ class RepairTest {
 
     /** Flips, zeros, cuts and deletions anywhere: what is saved is a state that the node had, or nothing is. */
     @Test
-    void shouldSaveAStateThatTheNodeHadWhateverIsDamaged() {
+    void shouldSalvageValidPastStateUnderRandomDamage() {
         Campaign.of("repair of damaged directories", 30, 2_000).forEachSeed(seed -> {
             Random random = new Random(seed);
             Path damaged = node.copyTo(temporary.resolve("damaged" + seed));

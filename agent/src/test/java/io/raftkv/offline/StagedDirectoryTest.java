@@ -19,11 +19,11 @@ class StagedDirectoryTest {
     private final Disk disk = new LocalDisk();
 
     @Test
-    void shouldRefuseToMakeWhatAnotherRunIsMaking() throws Exception {
+    void shouldRejectConcurrentCreationOfSameDirectory() throws Exception {
         Path target = home.resolve("restored");
-        StagedDirectory.of(disk, target).fill(made -> {
+        StagedDirectory.of(disk, target).create(made -> {
             Files.writeString(made.resolve("first"), "1");
-            assertThatThrownBy(() -> StagedDirectory.of(disk, target).fill(other -> {}))
+            assertThatThrownBy(() -> StagedDirectory.of(disk, target).create(other -> {}))
                     .isInstanceOf(OfflineException.class)
                     .hasMessageContaining("is already creating");
             Files.writeString(made.resolve("second"), "2");
@@ -33,23 +33,23 @@ class StagedDirectoryTest {
     }
 
     @Test
-    void shouldNotTakeSomebodysFilesForItsOwnLeftovers() throws Exception {
+    void shouldNotDeleteUnrelatedFilesAsLeftovers() throws Exception {
         Path archive = home.resolve("restored.part/backup.tar.gz");
         Files.createDirectories(archive.getParent());
         Files.writeString(archive, "the only one");
 
         assertThatThrownBy(
-                        () -> StagedDirectory.of(disk, home.resolve("restored")).fill(made -> {}))
+                        () -> StagedDirectory.of(disk, home.resolve("restored")).create(made -> {}))
                 .isInstanceOf(OfflineException.class)
                 .hasMessageContaining("it contains backup.tar.gz");
         assertThat(archive).hasContent("the only one");
     }
 
     @Test
-    void shouldLeaveNothingOfWhatFailed() throws Exception {
+    void shouldCleanUpAfterFailure() throws Exception {
         Path target = home.resolve("restored");
         StagedDirectory directory = StagedDirectory.of(disk, target);
-        assertThatThrownBy(() -> directory.fill(made -> Files.delete(made.resolve("missing"))))
+        assertThatThrownBy(() -> directory.create(made -> Files.delete(made.resolve("missing"))))
                 .hasMessageContaining("missing");
         assertThat(disk.list(home)).isEmpty();
     }

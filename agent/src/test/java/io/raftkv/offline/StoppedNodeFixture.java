@@ -35,15 +35,15 @@ final class StoppedNodeFixture {
     StoppedNodeFixture(Path data) throws Exception {
         this.data = data;
         StartingNode node = node(data).with("raft.bootstrap", "true");
-        try (NodeIncarnation life = node.live(TERM)) {
-            life.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
+        try (NodeIncarnation nodeIncarnation = node.live(TERM)) {
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
             firstSnapshotIndex =
-                    life.write("a" + LONG, 20).snapshot().manifest().index();
+                    nodeIncarnation.write("a" + LONG, 20).snapshot().manifest().index();
             secondSnapshotIndex =
-                    life.write("b" + LONG, 20).snapshot().manifest().index();
-            life.write("tail", 5);
-            stateHash = life.stateHash();
-            lastIndex = life.appliedIndex();
+                    nodeIncarnation.write("b" + LONG, 20).snapshot().manifest().index();
+            nodeIncarnation.write("tail", 5);
+            stateHash = nodeIncarnation.stateHash();
+            lastIndex = nodeIncarnation.appliedIndex();
         }
     }
 

@@ -71,7 +71,7 @@ class UnpackTest {
     }
 
     @Test
-    void shouldRestoreAnyEntryAndAnyTimeToExactlyTheStateOfThen() throws Exception {
+    void shouldRestoreExactStateAtAnyIndexOrTime() throws Exception {
         long entries = chain.lastIndex - chain.snapshotIndex;
         Campaign.of("points in time", 20, 1000).forEachSeed(seed -> {
             Random random = new Random(seed);
@@ -97,7 +97,7 @@ class UnpackTest {
 
     /** Between the last entry of one archive and the first of the next: who resumes by index must find the same. */
     @Test
-    void shouldFindTheSamePointByTimeAndByIndexWhereArchivesMeet() throws Exception {
+    void shouldFindSamePointByTimeAndIndexAtArchiveBoundaries() throws Exception {
         RestorePointSearch search = new RestorePointSearch(new LocalDisk(), Optional.empty());
         int met = 0;
         for (int count = 1; count < chain.archives.size(); count++) {
@@ -115,7 +115,7 @@ class UnpackTest {
     }
 
     @Test
-    void shouldRestoreTheEndAndSayBeforehandWhatItWillBe() throws Exception {
+    void shouldRestoreLatestStateAsPredictedByDryRun() throws Exception {
         JsonNode planned = json(unpack(chain.archives, "--dry-run"));
         assertThat(target()).doesNotExist();
         assertThat(planned.path("state_hash").asText())
@@ -126,7 +126,7 @@ class UnpackTest {
     }
 
     @Test
-    void shouldRefuseWhatTheArchivesDoNotHoldAndNameTheNearest() throws Exception {
+    void shouldRejectOutOfRangeTargetAndReportNearestPoint() throws Exception {
         requireOutside("--to-index", chain.snapshotIndex - 1, chain.snapshotIndex);
         requireOutside("--to-index", chain.lastIndex + 1, chain.lastIndex);
         requireOutside("--to-time", Instant.ofEpochMilli(chain.stampAt(chain.snapshotIndex) - 1), chain.snapshotIndex);
@@ -143,7 +143,7 @@ class UnpackTest {
     }
 
     @Test
-    void shouldRefuseArchivesThatDoNotFollowEachOther() {
+    void shouldRejectBrokenBackupChain() {
         List<Path> all = chain.archives;
         requireRefused(all.subList(1, 3), "continues b-1");
         requireRefused(List.of(all.get(0), all.get(2)), "it does not continue b-1.tar.gz");
@@ -159,7 +159,7 @@ class UnpackTest {
     }
 
     @Test
-    void shouldTakeOptionsAnywhereAndInsistOnBothArguments() throws Exception {
+    void shouldAcceptOptionsAnywhereAndRequireBothArguments() throws Exception {
         Path first = chain.archives.get(0);
         json(run("unpack", first, "--to-index", chain.snapshotIndex, "-o", "json", target()));
         requireState(
@@ -172,22 +172,22 @@ class UnpackTest {
 
     /** Hours for large data: what was verified on its way in is not read once more by the start. */
     @Test
-    void shouldMakeADirectoryWhoseSnapshotCountsAsTheNodesOwn() throws Exception {
+    void shouldMarkSnapshotAsLocalWhenUnpackingForStartup() throws Exception {
         Path copied = temporary.resolve("copied");
         Path first = chain.archives.get(0);
         json(run("unpack", "-o", "json", "--to-start-on", first, target()));
         json(run("unpack", "-o", "json", first, copied));
 
-        assertThat(new SnapshotStore(new LocalDisk(), target()).found())
+        assertThat(new SnapshotStore(new LocalDisk(), target()).candidates())
                 .singleElement()
                 .matches(found -> !found.broughtIn());
-        assertThat(new SnapshotStore(new LocalDisk(), copied).found())
+        assertThat(new SnapshotStore(new LocalDisk(), copied).candidates())
                 .singleElement()
                 .matches(SnapshotCandidate::broughtIn);
     }
 
     @Test
-    void shouldTakeAnEmptyDirectoryAndNoOther() throws Exception {
+    void shouldAcceptOnlyEmptyTargetDirectory() throws Exception {
         Files.createDirectory(target());
         // What a killed process left.
         Files.createDirectories(temporary.resolve("restored.part/restored/snapshots"));

@@ -47,7 +47,7 @@ class WalDumpTest {
     }
 
     @Test
-    void shouldShowWhatAnEntryChangesAndItsValueOnlyOnRequest() throws IOException {
+    void shouldShowMutationsAndIncludeValuesOnlyOnRequest() throws IOException {
         String range = "--from=" + node.lastIndex;
 
         assertThat(run("wal-dump", range, node.data).out())

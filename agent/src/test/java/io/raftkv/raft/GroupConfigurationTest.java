@@ -15,7 +15,7 @@ final class GroupConfigurationTest {
     private static final PeerAddress NODE3 = new PeerAddress("[::1]", 7002);
 
     @Test
-    void shouldStayReadableInItsFirstFormat() {
+    void shouldRoundTripFormatVersionOne() {
         GroupConfiguration joint =
                 new GroupConfiguration(List.of(NODE1, NODE2), List.of(NODE3), List.of(NODE1), List.of());
 
@@ -37,7 +37,7 @@ final class GroupConfigurationTest {
                 "voters node1\nnonvoters \nold-voters \nold-nonvoters \n",
                 "voters node1:7000,\nnonvoters \nold-voters \nold-nonvoters \n"
             })
-    void shouldRefuseWhatItDidNotWrite(String text) {
+    void shouldRejectMalformedInput(String text) {
         assertThatThrownBy(() -> GroupConfiguration.decode(text.getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

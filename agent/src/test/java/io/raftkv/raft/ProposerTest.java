@@ -37,7 +37,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldNotLetALoneClientWait() {
+    void shouldNotDelaySingleClient() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
 
         for (int i = 0; i < 3; i++) {
@@ -63,7 +63,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldTellWhereTheTimeOfACommandWent() {
+    void shouldReportLatencyBreakdownPerCommand() {
         proposer = onDemand(10, System::nanoTime);
         submit(1);
         proposer.proposeDue();
@@ -96,7 +96,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldGatherWhatComesWhileAnEntryIsUnderWay() {
+    void shouldBatchCommandsWhileEntryIsInFlight() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         results.add(proposer.submit(put("first")));
@@ -113,7 +113,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldSendASecondBatchThatIsAsLargeAsTheOneUnderWay() {
+    void shouldSendSecondBatchOnceAsLargeAsInFlightBatch() {
         proposer = onDemand(100, () -> 0);
         submit(8);
         assertThat(proposer.proposeDue()).isTrue();
@@ -131,7 +131,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldLetThoseOfALargeBatchComeBackTogetherButNotWaitForThemLong() {
+    void shouldLingerBrieflyAfterLargeBatch() {
         AtomicLong nanos = new AtomicLong();
         proposer = onDemand(100, nanos::get);
         submit(20);
@@ -147,7 +147,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldSendFullBatchesBesideOneUnderWay() {
+    void shouldSendFullBatchesWhileAnotherIsInFlight() {
         proposer = onDemand(5, () -> 0);
         submit(1);
         proposer.proposeDue();
@@ -161,7 +161,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldSendAtTheLatestWhenTheWaitIsOver() {
+    void shouldSendWhenBatchWaitTimeElapses() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, Duration.ofMillis(5), 1000));
         proposer.submit(put("first"));
         engine.awaitGroups(1);
@@ -172,7 +172,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldLimitABatchByBytesAndLetALargerCommandTravelAlone() {
+    void shouldLimitBatchBytesAndSendOversizedCommandAlone() {
         int size = CommandCodec.sizeBytes(put("key0"));
         proposer = proposer(new ProposerOptions(true, 100, 3L * size, Duration.ZERO, 1000));
         engine.hold();
@@ -188,7 +188,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldBoundEntriesUnderWay() {
+    void shouldBoundEntriesInFlight() {
         proposer = proposer(new ProposerOptions(true, 1, 1 << 20, Duration.ZERO, 1000));
         IntStream.range(0, 50).forEach(i -> proposer.submit(put("key" + i)));
         engine.awaitGroups(Proposer.BATCHES_IN_FLIGHT_MAX);
@@ -209,7 +209,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldRefuseAsOverloadWhatTheQueueDoesNotHold() {
+    void shouldRejectAsOverloadedWhenQueueIsFull() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 3));
         proposer.submit(put("first"));
         engine.awaitGroups(1);
@@ -221,7 +221,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldNeverTakeStampsBack() {
+    void shouldKeepTimestampsMonotonic() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         for (long now : new long[] {1000, 900, 1500}) {
             clock.set(now);
@@ -235,7 +235,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldFailEveryCommandOfABatchAsTheEngineDid() {
+    void shouldPropagateEngineFailureToWholeBatch() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         CompletableFuture<CommandResult> result = proposer.submit(put("key"));
         engine.awaitGroups(1);
@@ -249,7 +249,7 @@ final class ProposerTest {
     }
 
     @Test
-    void shouldRefuseWhatStillWaitsWhenClosed() {
+    void shouldRejectQueuedCommandsOnClose() {
         proposer = proposer(new ProposerOptions(true, 100, 1 << 20, NEVER, 1000));
         CompletableFuture<CommandResult> underWay = proposer.submit(put("under way"));
         engine.awaitGroups(1);

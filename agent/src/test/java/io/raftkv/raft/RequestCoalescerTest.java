@@ -19,7 +19,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldServeAllWhoCameMeanwhileWithOneFurtherRound() {
+    void shouldCoalesceWaitingCallersIntoNextRound() {
         CompletableFuture<Integer> first = shared.join();
         List<CompletableFuture<Integer>> later =
                 IntStream.range(0, 64).mapToObj(i -> shared.join()).toList();
@@ -34,7 +34,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldNeverAnswerWithARoundThatBeganBeforeTheQuestion() {
+    void shouldNeverUseRoundStartedBeforeTheCall() {
         shared.join();
         CompletableFuture<Integer> late = shared.join();
 
@@ -44,7 +44,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldFailOnlyThoseOfTheFailedRound() {
+    void shouldFailOnlyCallersOfFailedRound() {
         CompletableFuture<Integer> first = shared.join();
         CompletableFuture<Integer> second = shared.join();
 
@@ -56,7 +56,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldRefuseMoreCallersThanItsBound() {
+    void shouldRejectCallersAboveLimit() {
         RequestCoalescer<Integer> small = new RequestCoalescer<>(this::begin, 2);
         small.join();
         small.join();
@@ -67,7 +67,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldGoOnAfterAnOperationThatThrows() {
+    void shouldContinueAfterOperationThrows() {
         RequestCoalescer<Integer> throwing = new RequestCoalescer<>(
                 () -> {
                     throw new IllegalStateException("stopped");
@@ -79,7 +79,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldNotLetAStuckRoundHoldThoseWhoCameAfterIt() {
+    void shouldNotBlockLaterCallersOnStuckRound() {
         RequestCoalescer<Integer> impatient = new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(20), 8);
         CompletableFuture<Integer> stuck = impatient.join();
         CompletableFuture<Integer> late = impatient.join();
@@ -97,7 +97,7 @@ final class RequestCoalescerTest {
     }
 
     @Test
-    void shouldNotBeginMoreRoundsAtOnceThanItsBound() {
+    void shouldLimitConcurrentRounds() {
         RequestCoalescer<Integer> impatient = new RequestCoalescer<>(this::begin, 100, Duration.ofMillis(1), 2);
         impatient.join();
         impatient.join();

@@ -10,21 +10,22 @@ final class SnapshotPolicyTest {
 
     @Test
     void shouldWaitForEnoughOperations() {
-        assertThat(policy.due(9_999, Duration.ofHours(1), Duration.ZERO)).isFalse();
-        assertThat(policy.due(10_000, Duration.ofHours(1), Duration.ZERO)).isTrue();
+        assertThat(policy.isDue(9_999, Duration.ofHours(1), Duration.ZERO)).isFalse();
+        assertThat(policy.isDue(10_000, Duration.ofHours(1), Duration.ZERO)).isTrue();
     }
 
     @Test
-    void shouldKeepTheIntervalAndTheNodesOwnOffset() {
-        assertThat(policy.due(10_000, Duration.ofMillis(32_999), Duration.ZERO)).isFalse();
-        assertThat(policy.due(10_000, Duration.ofSeconds(33), Duration.ZERO)).isTrue();
+    void shouldHonorIntervalAndPerNodeOffset() {
+        assertThat(policy.isDue(10_000, Duration.ofMillis(32_999), Duration.ZERO))
+                .isFalse();
+        assertThat(policy.isDue(10_000, Duration.ofSeconds(33), Duration.ZERO)).isTrue();
     }
 
     @Test
     void shouldSpendNoMoreThanATenthOfTheTimeOnSnapshots() {
-        assertThat(policy.due(10_000, Duration.ofSeconds(100), Duration.ofSeconds(10)))
+        assertThat(policy.isDue(10_000, Duration.ofSeconds(100), Duration.ofSeconds(10)))
                 .isFalse();
-        assertThat(policy.due(10_000, Duration.ofSeconds(103), Duration.ofSeconds(10)))
+        assertThat(policy.isDue(10_000, Duration.ofSeconds(103), Duration.ofSeconds(10)))
                 .isTrue();
     }
 }

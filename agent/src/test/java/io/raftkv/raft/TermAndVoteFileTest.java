@@ -26,7 +26,7 @@ final class TermAndVoteFileTest {
     }
 
     @Test
-    void shouldReadBackWhatItWrote() throws Exception {
+    void shouldRoundTripTermAndVote() throws Exception {
         for (TermAndVote value : new TermAndVote[] {VALUE, TermAndVote.withoutVote(0), TermAndVote.withoutVote(13)}) {
             file.write(value);
             assertThat(file.read()).isEqualTo(new TermReadResult.Whole(value));
@@ -34,7 +34,7 @@ final class TermAndVoteFileTest {
     }
 
     @Test
-    void shouldStayReadableInItsFirstFormat() throws Exception {
+    void shouldWriteFormatVersionOne() throws Exception {
         file.write(VALUE);
 
         assertThat(directory.resolve("term-and-vote"))
@@ -42,7 +42,7 @@ final class TermAndVoteFileTest {
     }
 
     @Test
-    void shouldTellAbsentFromDamaged() throws Exception {
+    void shouldDistinguishAbsentFromCorrupt() throws Exception {
         assertThat(file.read()).isEqualTo(new TermReadResult.Absent());
 
         Files.createFile(directory.resolve("term-and-vote"));
@@ -51,7 +51,7 @@ final class TermAndVoteFileTest {
     }
 
     @Test
-    void shouldNoticeEveryFlippedBitAndEveryLostByte() throws Exception {
+    void shouldDetectEveryBitFlipAndTruncation() throws Exception {
         file.write(VALUE);
         Path path = directory.resolve("term-and-vote");
         byte[] whole = Files.readAllBytes(path);

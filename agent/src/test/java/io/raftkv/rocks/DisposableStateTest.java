@@ -54,7 +54,7 @@ class DisposableStateTest extends KeySpaceContract {
     }
 
     @Test
-    void shouldLeaveTheBytesOfASnapshotAloneThatItWasOpenedFrom() throws Exception {
+    void shouldNotModifySourceSnapshot() throws Exception {
         Path snapshot = snapshot("snapshot", 200);
         Map<String, String> before = digests(snapshot);
 
@@ -68,7 +68,7 @@ class DisposableStateTest extends KeySpaceContract {
     }
 
     @Test
-    void shouldBeginWithTheSnapshotAndForgetWhatStoodThere() throws Exception {
+    void shouldStartFromSnapshotAndDiscardExistingState() throws Exception {
         Path snapshot = snapshot("snapshot", 50);
         StateHeader expected;
         try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot)) {
@@ -139,7 +139,7 @@ class DisposableStateTest extends KeySpaceContract {
 
     /** RocksDB would fail in the middle, and then accept no more writes. */
     @Test
-    void shouldNotBeginACopyWithoutRoomForTheRecentWrites() throws Exception {
+    void shouldNotCheckpointWithoutDiskSpaceForUnflushedWrites() throws Exception {
         AtomicLong free = new AtomicLong(1 << 20);
         Disk measured = (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(),
@@ -163,7 +163,7 @@ class DisposableStateTest extends KeySpaceContract {
 
     /** RocksDB accepts no more writes once a flush has found the disk full, and that ends the node. */
     @Test
-    void shouldNeverHaveMoreToFlushThanTheDefaultReserveHolds() throws Exception {
+    void shouldKeepUnflushedBytesBelowDefaultDiskReserve() throws Exception {
         long reserve = ConfigLoader.load(new ConfigSources(Map.of("raft.node_id", "node1"), Map.of(), Optional.empty()))
                 .config()
                 .storage()

@@ -26,17 +26,17 @@ class KeyRangeSplitterTest {
         RocksKeySpace keySpace = RocksKeySpace.open(directory, RocksOptions.ofBudget(3 << 20));
         Random random = new Random(1);
         for (int begin = 0; begin < KEYS; begin += 1_000) {
-            ChangeSet changes = new ChangeSet();
+            ChangeSet changeSet = new ChangeSet();
             for (int i = begin; i < begin + 1_000; i++) {
                 byte[] value = new byte[VALUE_BYTES];
                 random.nextBytes(value);
-                changes.put(
+                changeSet.put(
                         KeyNamespace.DATA,
                         Bytes.utf8("key%06d".formatted(i)),
                         new StoredValue(i + 1, Bytes.wrap(value)));
             }
-            changes.put(KeyNamespace.SYSTEM, Bytes.utf8("record" + begin), new StoredValue(begin + 1, Bytes.EMPTY));
-            keySpace.commit(changes, keySpace.header());
+            changeSet.put(KeyNamespace.SYSTEM, Bytes.utf8("record" + begin), new StoredValue(begin + 1, Bytes.EMPTY));
+            keySpace.commit(changeSet, keySpace.header());
         }
         return keySpace;
     }
@@ -44,12 +44,12 @@ class KeyRangeSplitterTest {
     @Test
     void shouldCoverEveryKeyOnce() {
         try (RocksKeySpace keySpace = filled()) {
-            List<KeyRange> parts = keySpace.parts(4);
+            List<KeyRange> parts = keySpace.splitRanges(4);
 
             assertThat(parts).hasSize(4);
             assertThat(parts.get(0).start()).isEqualTo(Bytes.EMPTY);
             assertThat(parts.get(3).end()).isNull();
-            StateTotals together = StateTotals.NOTHING;
+            StateTotals together = StateTotals.EMPTY;
             for (KeyRange part : parts) {
                 StateTotals totals = StateTotals.of(keySpace, part);
                 assertThat(totals.keyCount()).as("keys in one part").isBetween(KEYS / 20L, KEYS / 2L);
@@ -63,7 +63,7 @@ class KeyRangeSplitterTest {
     @Test
     void shouldHaveOnePartWithoutFiles() {
         try (RocksKeySpace keySpace = RocksKeySpace.open(directory, RocksOptions.ofBudget(3 << 20))) {
-            assertThat(keySpace.parts(4)).containsExactly(KeyRange.ALL);
+            assertThat(keySpace.splitRanges(4)).containsExactly(KeyRange.ALL);
         }
     }
 }

@@ -59,7 +59,7 @@ class RocksKeySpaceTest extends KeySpaceContract {
     }
 
     @Test
-    void shouldWriteNothingIntoACheckpointThatItOnlyLooksAt() throws Exception {
+    void shouldNotModifyCheckpointOpenedReadOnly() throws Exception {
         Path checkpoint = directory.resolve("checkpoint");
         try (RocksKeySpace keySpace = RocksKeySpace.open(directory.resolve("state"), SMALL)) {
             put(new KvStateMachine(keySpace), 1);

@@ -22,7 +22,7 @@ class StateMachineOnRocksTest {
     private Path directory;
 
     @RepeatedTest(5)
-    void shouldDoTheSameOnRocksAsInMemory() throws Exception {
+    void shouldBehaveIdenticallyOnRocksDbAndInMemory() throws Exception {
         long seed = new Random().nextLong();
         List<CommittedEntry> log = new RandomEntries(seed).next(400);
         MemoryKeySpace memory = new MemoryKeySpace();

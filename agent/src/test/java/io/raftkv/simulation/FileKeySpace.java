@@ -82,8 +82,8 @@ final class FileKeySpace implements CheckpointableKeySpace {
     }
 
     @Override
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        return state.get(space, key);
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return state.get(keyNamespace, key);
     }
 
     @Override
@@ -97,13 +97,13 @@ final class FileKeySpace implements CheckpointableKeySpace {
     }
 
     @Override
-    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-        state.scan(space, range, reverse, visitor);
+    public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+        state.scan(keyNamespace, range, reverse, visitor);
     }
 
     @Override
-    public void commit(ChangeSet changes, StateHeader next) {
-        state.commit(changes, next);
+    public void commit(ChangeSet changeSet, StateHeader next) {
+        state.commit(changeSet, next);
     }
 
     @Override
@@ -117,10 +117,10 @@ final class FileKeySpace implements CheckpointableKeySpace {
     private byte[] keys() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        for (KeyNamespace space : KeyNamespace.values()) {
-            state.scan(space, KeyRange.prefix(Bytes.utf8("")), false, (key, value) -> {
+        for (KeyNamespace keyNamespace : KeyNamespace.values()) {
+            state.scan(keyNamespace, KeyRange.prefix(Bytes.utf8("")), false, (key, value) -> {
                 try {
-                    out.writeByte(space.ordinal());
+                    out.writeByte(keyNamespace.ordinal());
                     write(out, key);
                     out.writeLong(value.revision());
                     write(out, value.value());
@@ -162,17 +162,17 @@ final class FileKeySpace implements CheckpointableKeySpace {
                 in.readLong(),
                 new StateHash(in.readLong(), in.readLong()));
         DataInputStream keys = open(disk, directory.resolve(KEYS));
-        ChangeSet changes = new ChangeSet();
+        ChangeSet changeSet = new ChangeSet();
         for (int space = keys.readByte(); space >= 0; space = keys.readByte()) {
             Bytes key = bytes(keys);
-            changes.put(KeyNamespace.values()[space], key, new StoredValue(keys.readLong(), bytes(keys)));
+            changeSet.put(KeyNamespace.values()[space], key, new StoredValue(keys.readLong(), bytes(keys)));
         }
         Bytes local = bytes(keys);
         if (!local.isEmpty()) {
-            changes.putLocal(LOCAL, local);
+            changeSet.putLocal(LOCAL, local);
         }
         MemoryKeySpace read = new MemoryKeySpace();
-        read.commit(changes, header);
+        read.commit(changeSet, header);
         return read;
     }
 

@@ -228,7 +228,7 @@ final class IdealEngine extends RaftEngineStub {
                 applyRun(run);
             }
             if (index <= to) {
-                state.noteMembership(membershipAt(index));
+                state.recordMembership(membershipAt(index));
                 index++;
             }
             appliedIndex = index - 1;

@@ -27,7 +27,7 @@ final class IdealGroup {
     private final String name;
     private final Random random;
     private final Trace trace;
-    private final CommittedStateOracle truth;
+    private final CommittedStateOracle committedStateOracle;
     private final Map<Long, String> leaderOfTerm = new HashMap<>();
     private final Map<PeerAddress, IdealEngine> engines =
             new TreeMap<>(java.util.Comparator.comparing(PeerAddress::toString));
@@ -45,7 +45,7 @@ final class IdealGroup {
         this.name = name;
         this.random = random;
         this.trace = trace;
-        this.truth = new CommittedStateOracle(epoch, beginning);
+        this.committedStateOracle = new CommittedStateOracle(epoch, beginning);
         this.members = new Membership(List.of(founder), List.of());
     }
 
@@ -54,11 +54,11 @@ final class IdealGroup {
     }
 
     CommittedStateOracle truth() {
-        return truth;
+        return committedStateOracle;
     }
 
     long commitIndex() {
-        return truth.committed();
+        return committedStateOracle.committed();
     }
 
     long term() {
@@ -91,8 +91,8 @@ final class IdealGroup {
 
     /** All that the founder holds is committed: it is the only voter. */
     void foundedOn(IdealEngine founder, long foundingIndex) {
-        for (long index = truth.committed() + 1; index <= foundingIndex; index++) {
-            truth.commit(founder.log().read(index));
+        for (long index = committedStateOracle.committed() + 1; index <= foundingIndex; index++) {
+            committedStateOracle.commit(founder.log().read(index));
         }
     }
 
@@ -194,12 +194,12 @@ final class IdealGroup {
     /** Raft paper, section 5.4: what was acknowledged is on the disk of whoever a majority elects. */
     private void requireAllCommitted(IdealEngine elected) {
         long last = elected.log().wal().lastIndex();
-        if (last < truth.committed()) {
+        if (last < committedStateOracle.committed()) {
             throw new Violation(name + ": " + elected.self() + " is elected with entries up to " + last
-                    + ", committed are " + truth.committed() + ": acknowledged writes are lost");
+                    + ", committed are " + committedStateOracle.committed() + ": acknowledged writes are lost");
         }
-        for (long index = elected.log().wal().firstIndex(); index <= truth.committed(); index++) {
-            if (!truth.agrees(elected.log().read(index))) {
+        for (long index = elected.log().wal().firstIndex(); index <= committedStateOracle.committed(); index++) {
+            if (!committedStateOracle.agrees(elected.log().read(index))) {
                 throw new Violation(name + ": " + elected.self() + " is elected with another entry " + index
                         + " than was committed");
             }
@@ -255,7 +255,8 @@ final class IdealGroup {
             match--;
         }
         boolean coveredBySnapshot = match < theirs.firstIndex() && match <= follower.appliedIndex();
-        boolean provenCommitted = match == 0 || match >= first || theirs.termAt(match) == truth.termAt(match);
+        boolean provenCommitted =
+                match == 0 || match >= first || theirs.termAt(match) == committedStateOracle.termAt(match);
         if (match < first - 1 || !(coveredBySnapshot || provenCommitted)) {
             leader.machine().sendSnapshot(follower);
             return;
@@ -274,13 +275,13 @@ final class IdealGroup {
             return;
         }
         matched.put(follower.self(), match + batch.size());
-        follower.commitUpTo(Math.min(truth.committed(), match + batch.size()));
+        follower.commitUpTo(Math.min(committedStateOracle.committed(), match + batch.size()));
     }
 
     private void requireUncommitted(IdealEngine follower, long kept) {
-        if (kept < truth.committed() && follower.log().wal().lastIndex() > kept) {
+        if (kept < committedStateOracle.committed() && follower.log().wal().lastIndex() > kept) {
             WalEntry dropped = follower.log().read(kept + 1);
-            if (truth.agrees(dropped) && truth.termAt(kept + 1) != 0) {
+            if (committedStateOracle.agrees(dropped) && committedStateOracle.termAt(kept + 1) != 0) {
                 throw new Violation(name + ": " + follower.self() + " drops the committed entry " + (kept + 1));
             }
         }
@@ -293,7 +294,7 @@ final class IdealGroup {
             return;
         }
         matched.put(committing.self(), committing.log().wal().lastIndex());
-        for (long index = lastIndex(); index > truth.committed(); index--) {
+        for (long index = lastIndex(); index > committedStateOracle.committed(); index--) {
             long candidate = index;
             Set<PeerAddress> forced = new HashSet<>();
             matched.forEach((peer, upTo) -> {
@@ -302,18 +303,18 @@ final class IdealGroup {
                 }
             });
             if (isMajority(forced) && leadersEntry(index).term() == term) {
-                while (truth.committed() < index) {
-                    truth.commit(leadersEntry(truth.committed() + 1));
+                while (committedStateOracle.committed() < index) {
+                    committedStateOracle.commit(leadersEntry(committedStateOracle.committed() + 1));
                 }
                 trace.say(name + " commits " + index);
             }
         }
-        if (pending != null && pendingIndex <= truth.committed()) {
+        if (pending != null && pendingIndex <= committedStateOracle.committed()) {
             members = pending;
             pending = null;
             trace.say(name + " members " + members);
         }
-        committing.commitUpTo(truth.committed());
+        committing.commitUpTo(committedStateOracle.committed());
     }
 
     /** Everything that can be committed and applied now is, unless power fails meanwhile. */
@@ -322,8 +323,8 @@ final class IdealGroup {
             write();
             alive().forEach(engine -> replicate(engine, Integer.MAX_VALUE));
             commit();
-            alive().forEach(engine ->
-                    engine.commitUpTo(Math.min(truth.committed(), matched.getOrDefault(engine.self(), 0L))));
+            alive().forEach(engine -> engine.commitUpTo(
+                    Math.min(committedStateOracle.committed(), matched.getOrDefault(engine.self(), 0L))));
             alive().forEach(engine -> engine.apply(Integer.MAX_VALUE));
         }
     }

@@ -34,7 +34,7 @@ final class Machine {
     private final World world;
     private final SimulatedDisk disk;
     private final Path data;
-    private final ExpectedFencingState lessons = new ExpectedFencingState();
+    private final ExpectedFencingState expectedFencingState = new ExpectedFencingState();
     private boolean bootstrap;
     private long cutAt = Long.MAX_VALUE;
     private SteppedNode node;
@@ -65,7 +65,7 @@ final class Machine {
     }
 
     ExpectedFencingState lessons() {
-        return lessons;
+        return expectedFencingState;
     }
 
     PeerAddress address() {
@@ -188,7 +188,7 @@ final class Machine {
         engine = new IdealEngine(this, group, prepared.self(), log, state, events);
         group.entered(engine);
         if (prepared.identity().isFounder()) {
-            group.foundedOn(engine, prepared.identity().foundingIndex());
+            group.foundedOn(engine, prepared.identity().bootstrapIndex());
         }
         return engine;
     }
@@ -226,7 +226,7 @@ final class Machine {
         node = null;
         keySpace = null;
         term = -1;
-        lessons.processEnded(isPowerCut());
+        expectedFencingState.processEnded(isPowerCut());
         if (ending != null) {
             ending.group().left(ending);
             ending.deposed();
@@ -305,7 +305,7 @@ final class Machine {
     StateHeader headerOf(PublishedSnapshot published) throws IOException {
         StateHeader header =
                 FileKeySpace.of(disk, SnapshotPublisher.source(published)).header();
-        published.manifest().contradiction(header).ifPresent(contradiction -> {
+        published.manifest().findMismatch(header).ifPresent(contradiction -> {
             throw new Violation(id + " published a snapshot that contradicts itself: " + contradiction);
         });
         return header;
@@ -332,7 +332,7 @@ final class Machine {
             long before = engine.state().header().applied().index();
             SnapshotManifest manifest = engine.state().install(target);
             if (manifest.index() > before) {
-                engine.state().noteMembership(membership(manifest));
+                engine.state().recordMembership(membership(manifest));
                 listener.stateReplaced(manifest);
             }
             engine.installed(manifest.index());

@@ -271,7 +271,7 @@ final class Operator {
                         ForcedRecovery recovery = ForcedRecovery.of(
                                 machine.disk(), machine.data(), Instant.ofEpochMilli(world.nowMillis()));
                         if (recovery.newEpoch().isPresent()) {
-                            recovery.carryOut();
+                            recovery.execute();
                             world.say(machine.id() + " recovers alone");
                         }
                     } catch (StartRefusedException e) {

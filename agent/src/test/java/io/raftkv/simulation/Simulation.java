@@ -209,7 +209,7 @@ final class Simulation {
                             + group.commitIndex());
                 }
             }
-            var refusal = leader.machine().node().gate().refusal();
+            var refusal = leader.machine().node().gate().rejection();
             if (refusal.isPresent()) {
                 throw new Violation(group.name() + " is whole and does not serve: "
                         + refusal.get().getMessage());

@@ -29,7 +29,7 @@ final class SimulationTest {
     }
 
     @Test
-    void shouldKeepEveryPromiseWhateverHappens() {
+    void shouldPreserveInvariantsUnderRandomFaults() {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong events = new AtomicLong();
         AtomicLong comebacks = new AtomicLong();

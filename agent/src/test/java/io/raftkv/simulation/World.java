@@ -198,7 +198,7 @@ final class World implements SteppedStart.World {
     }
 
     private static void check(Machine machine) {
-        boolean serves = machine.node().gate().refusal().isEmpty();
+        boolean serves = machine.node().gate().rejection().isEmpty();
         String silence = machine.lessons().silence(machine.node().self().epoch());
         if (serves && !silence.isEmpty()) {
             throw new Violation(

@@ -47,12 +47,12 @@ class ManifestFileTest {
     }
 
     @Test
-    void shouldReadVersionOneFromBeforeItHadAChecksum() throws Exception {
+    void shouldReadVersionOneWithoutChecksum() throws Exception {
         assertThat(decode(goldenWithoutChecksum())).isEqualTo(GOLDEN);
     }
 
     @Test
-    void shouldReadOverFieldsThatLaterVersionsAdd() throws Exception {
+    void shouldIgnoreUnknownFields() throws Exception {
         assertThat(decode(goldenWithoutChecksum().replaceFirst("\\{", "{ \"group\": 0,")))
                 .isEqualTo(GOLDEN);
     }
@@ -61,14 +61,14 @@ class ManifestFileTest {
     @ParameterizedTest
     @CsvSource({"node2:7000,node3:7000", "\"epoch\" : 3,\"epoch\" : 2", "1700000000123,1700000000122", "Voter,Nonvoter"
     })
-    void shouldRefuseWhatIsNotWhatItWrote(String from, String to) throws Exception {
+    void shouldRejectChecksumMismatch(String from, String to) throws Exception {
         assertThatThrownBy(() -> decode(golden().replaceFirst(from, to)))
                 .isInstanceOf(SnapshotInvalidException.class)
                 .hasMessageContaining("its checksum is d32af513");
     }
 
     @Test
-    void shouldRefuseAManifestThatWasWrittenOutAnewWithItsOldChecksum() {
+    void shouldRejectReformattedManifestWithOldChecksum() {
         assertThatThrownBy(() -> decode(golden().replace("\n", "")))
                 .isInstanceOf(SnapshotInvalidException.class)
                 .hasMessageContaining("was edited");
@@ -92,7 +92,7 @@ class ManifestFileTest {
                 "\"Nonvoter\"           | \"Learner\"            | not a suffrage",
                 "7f3a1c52-              | 7f3a-                  | is corrupt",
             })
-    void shouldRefuseWhatNoWriterMakes(String from, String to, String reason) throws Exception {
+    void shouldRejectInvalidFields(String from, String to, String reason) throws Exception {
         assertThat(golden()).contains(from);
         String broken = golden().replace(from, to == null ? "" : to);
         assertThatThrownBy(() -> decode(broken))
@@ -103,7 +103,7 @@ class ManifestFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "{}", "[]", "{\"format_version\":1", "\u0000\u0000"})
-    void shouldRefuseWhatIsNoManifest(String json) {
+    void shouldRejectNonManifestInput(String json) {
         assertThatThrownBy(() -> decode(json)).isInstanceOf(SnapshotInvalidException.class);
     }
 

@@ -27,7 +27,7 @@ class SnapshotPowerCutTest {
     private static final Path DATA = Path.of("/data");
 
     @Test
-    void shouldKeepEverySnapshotWholeOrAbsent() {
+    void shouldKeepEverySnapshotCompleteOrAbsent() {
         Campaign.of("power cuts of snapshots", RUNS, TORTURE_RUNS)
                 .forEachSeed(seed -> new Lives(new Random(seed)).run());
     }
@@ -101,7 +101,7 @@ class SnapshotPowerCutTest {
             Path file = staging.resolve("00" + ++sharedFiles + ".sst");
             try (DiskFile opened = disk.create(file)) {
                 opened.write(ByteBuffer.wrap(content), 0);
-                opened.force();
+                opened.sync();
             }
             return new SnapshotFileEntry(file.getFileName().toString(), content.length, FileDigest.sha256(content));
         }
@@ -127,7 +127,7 @@ class SnapshotPowerCutTest {
         private void requireWhole() throws IOException {
             store = new SnapshotStore(disk, DATA);
             store.removeLeftovers();
-            List<SnapshotCandidate> found = store.found();
+            List<SnapshotCandidate> found = store.candidates();
             for (SnapshotCandidate snapshot : found) {
                 assertThat(snapshot.problem()).as("%s", snapshot.directory()).isEmpty();
                 assertThat(SnapshotVerification.FULL.problems(disk, snapshot.directory()))
@@ -142,7 +142,7 @@ class SnapshotPowerCutTest {
             assertThat(chosen).isGreaterThanOrEqualTo(newestIndex);
             newestIndex = chosen;
             if (!found.isEmpty()) {
-                store.acknowledge();
+                store.markAllPublished();
             }
         }
     }

@@ -37,15 +37,15 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldFindNothingInADataDirectoryThatIsNew() throws Exception {
+    void shouldFindNoSnapshotsInNewDataDirectory() throws Exception {
         node.store.removeLeftovers();
-        assertThat(node.store.found()).isEmpty();
+        assertThat(node.store.candidates()).isEmpty();
         assertThat(node.store.newest()).isEmpty();
         assertThat(node.store.choose().chosen()).isEmpty();
     }
 
     @Test
-    void shouldChooseTheHighestOfItsOwn() throws Exception {
+    void shouldChooseNewestLocalSnapshot() throws Exception {
         node.snapshot();
         node.snapshot();
         PublishedSnapshot highest = node.snapshot();
@@ -59,7 +59,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldPreferALowerSnapshotThatAnOperatorCopiedIn() throws Exception {
+    void shouldPreferImportedSnapshotEvenIfOlder() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         node.snapshot();
         node.letTimePass();
@@ -72,7 +72,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldRecogniseAForeignSnapshotWhoseTimesWereKept() throws Exception {
+    void shouldRecognizeForeignSnapshotWithPreservedTimestamps() throws Exception {
         PublishedSnapshot foreign;
         try (SnapshotFixture other = new SnapshotFixture(directory.resolve("node2"))) {
             foreign = other.snapshot();
@@ -80,7 +80,7 @@ class SnapshotStoreTest {
         node.snapshot();
         PublishedSnapshot own = node.snapshot();
         node.store.prune(1);
-        node.store.acknowledge();
+        node.store.markAllPublished();
         SnapshotFixture.copyKeepingTimes(
                 foreign.directory(), node.store.directory().resolve(name(foreign)));
 
@@ -91,7 +91,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldTakeEverythingForBroughtInWhereNoMarkStands() throws Exception {
+    void shouldTreatAllSnapshotsAsImportedWithoutMarkerFile() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
         Files.delete(node.data.resolve("published"));
         assertThat(node.store.choose().chosen()).contains(snapshot);
@@ -99,20 +99,20 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldNoLongerPreferWhatWasAcknowledged() throws Exception {
+    void shouldStopPreferringImportedSnapshotOnceAcknowledged() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         PublishedSnapshot own = node.snapshot();
         node.letTimePass();
         SnapshotFixture.copyOver(backup.directory(), node.store.directory().resolve(name(backup)));
 
-        node.store.acknowledge();
+        node.store.markAllPublished();
 
         assertThat(node.store.choose().chosen()).contains(own);
         assertThat(node.store.choose().broughtIn()).isFalse();
     }
 
     @Test
-    void shouldNotFallBackToItsOwnWhenWhatWasBroughtInIsDamaged() throws Exception {
+    void shouldNotFallBackToLocalSnapshotWhenImportedSnapshotIsCorrupt() throws Exception {
         PublishedSnapshot backup = backedUp(node.snapshot());
         node.snapshot();
         node.letTimePass();
@@ -154,7 +154,7 @@ class SnapshotStoreTest {
     void shouldRefuseADirectoryWhoseNameIsNotItsIndex() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
         Files.move(snapshot.directory(), node.store.directory().resolve("snapshot-999999"));
-        assertThat(node.store.found()).singleElement().satisfies(found -> {
+        assertThat(node.store.candidates()).singleElement().satisfies(found -> {
             assertThat(found.isUsable()).isFalse();
             assertThat(found.problem()).contains("its manifest is for index");
         });
@@ -178,7 +178,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldPruneWhatIsHeldOnceItIsReleased() throws Exception {
+    void shouldPruneHeldSnapshotOnceReleased() throws Exception {
         PublishedSnapshot first = node.snapshot();
         node.snapshot();
         SnapshotHold hold = node.store.hold(first);
@@ -193,7 +193,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void shouldClearAwayHalfMadeSnapshots() throws Exception {
+    void shouldDeleteIncompleteSnapshots() throws Exception {
         PublishedSnapshot whole = node.snapshot();
         Files.createDirectories(node.store.directory().resolve(".staging-1-1"));
         Files.createDirectories(node.store.directory().resolve(".discarded-snapshot-3"));
@@ -214,7 +214,7 @@ class SnapshotStoreTest {
         node.epoch(2);
         PublishedSnapshot newer = node.snapshot();
         SnapshotFixture.copyOver(older.directory(), node.store.directory().resolve(name(older)));
-        node.store.acknowledge();
+        node.store.markAllPublished();
 
         assertThat(older.manifest().index()).isGreaterThan(newer.manifest().index());
         assertThat(node.store.choose().chosen()).contains(newer);
@@ -272,7 +272,7 @@ class SnapshotStoreTest {
 
     /** A later force of the same directory may succeed and prove nothing. */
     @Test
-    void shouldPublishNothingAfterAForceThatFailedWhereNobodyWasTold() throws Exception {
+    void shouldNotPublishAfterUnreportedFsyncFailure() throws Exception {
         PublishedSnapshot first = node.snapshot();
         node.snapshot();
         AtomicBoolean failing = new AtomicBoolean();
@@ -291,6 +291,6 @@ class SnapshotStoreTest {
         failing.set(false);
 
         assertThatThrownBy(() -> new SnapshotPublisher(disk, store).create(node.state, node.origin()))
-                .matches(FsyncFailedException::isBehind);
+                .matches(FsyncFailedException::isCauseOf);
     }
 }

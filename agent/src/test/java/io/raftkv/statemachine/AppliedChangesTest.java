@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A run of entries is cut where replicas are compared; watchers must not notice that. */
 final class AppliedChangesTest {
     @Test
-    void shouldBeTheSameWhereverARunIsCut() {
+    void shouldProduceSameChangesWhereverEntriesAreSplit() {
         List<CommittedEntry> all = entries(put("a"), put("a"), new Command.OpenEpoch(1), put("b"), put("a"));
         for (int length = 2; length <= all.size(); length++) {
             List<CommittedEntry> run = all.subList(0, length);
@@ -26,8 +26,7 @@ final class AppliedChangesTest {
                 KvStateMachine machine = new KvStateMachine(new MemoryKeySpace());
                 ApplyResult first = machine.apply(run.subList(0, cut));
                 ApplyResult second = machine.apply(run.subList(cut, length));
-                assertThat(first.trail()
-                                .followedBy(second.trail(), first.header().revision()))
+                assertThat(first.trail().concat(second.trail(), first.header().revision()))
                         .isEqualTo(whole);
             }
         }

@@ -39,14 +39,14 @@ public abstract class KeySpaceContract {
 
     @Test
     void shouldReturnWhatWasCommittedWithItsHeader() {
-        ChangeSet changes = new ChangeSet();
-        changes.put(KeyNamespace.DATA, bytes("a"), new StoredValue(7, bytes("value")));
-        changes.put(KeyNamespace.DATA, bytes("empty"), new StoredValue(8, Bytes.EMPTY));
-        changes.putLocal("configuration", bytes("n1"));
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.put(KeyNamespace.DATA, bytes("a"), new StoredValue(7, bytes("value")));
+        changeSet.put(KeyNamespace.DATA, bytes("empty"), new StoredValue(8, Bytes.EMPTY));
+        changeSet.putLocal("configuration", bytes("n1"));
         StateHeader header =
                 new StateHeader(new LogPosition(3, 9), 8, 1_700_000_000_000L, 2, 2, 11, new StateHash(-1, 5));
 
-        keySpace.commit(changes, header);
+        keySpace.commit(changeSet, header);
 
         assertThat(keySpace.get(KeyNamespace.DATA, bytes("a"))).isEqualTo(new StoredValue(7, bytes("value")));
         assertThat(keySpace.get(KeyNamespace.DATA, bytes("empty"))).isEqualTo(new StoredValue(8, Bytes.EMPTY));
@@ -58,20 +58,20 @@ public abstract class KeySpaceContract {
     void shouldRemoveKeys() {
         put("a");
         put("b");
-        ChangeSet changes = new ChangeSet();
-        changes.remove(KeyNamespace.DATA, bytes("a"));
-        changes.remove(KeyNamespace.DATA, bytes("never there"));
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.remove(KeyNamespace.DATA, bytes("a"));
+        changeSet.remove(KeyNamespace.DATA, bytes("never there"));
 
-        keySpace.commit(changes, StateHeader.EMPTY);
+        keySpace.commit(changeSet, StateHeader.EMPTY);
 
         assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("b");
     }
 
     @Test
-    void shouldKeepSpacesApart() {
-        ChangeSet changes = new ChangeSet();
-        changes.put(KeyNamespace.SYSTEM, bytes("member/n1"), new StoredValue(1, bytes("x")));
-        keySpace.commit(changes, StateHeader.EMPTY);
+    void shouldIsolateDataAndSystemSpaces() {
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.put(KeyNamespace.SYSTEM, bytes("member/n1"), new StoredValue(1, bytes("x")));
+        keySpace.commit(changeSet, StateHeader.EMPTY);
 
         assertThat(keySpace.get(KeyNamespace.DATA, bytes("member/n1"))).isNull();
         assertThat(keys(keySpace, KeyNamespace.DATA, KeyRange.ALL, false)).isEmpty();
@@ -95,11 +95,11 @@ public abstract class KeySpaceContract {
 
     @Test
     void shouldOrderKeysAsUnsignedBytes() {
-        ChangeSet changes = new ChangeSet();
+        ChangeSet changeSet = new ChangeSet();
         for (int first : new int[] {0x80, 0x00, 0xff, 0x7f}) {
-            changes.put(KeyNamespace.DATA, Bytes.wrap(new byte[] {(byte) first}), new StoredValue(1, Bytes.EMPTY));
+            changeSet.put(KeyNamespace.DATA, Bytes.wrap(new byte[] {(byte) first}), new StoredValue(1, Bytes.EMPTY));
         }
-        keySpace.commit(changes, StateHeader.EMPTY);
+        keySpace.commit(changeSet, StateHeader.EMPTY);
 
         List<Integer> seen = new ArrayList<>();
         keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> seen.add(key.unsafeArray()[0] & 0xff));
@@ -107,7 +107,7 @@ public abstract class KeySpaceContract {
     }
 
     @Test
-    void shouldStopScanningWhenTheVisitorHasEnough() {
+    void shouldStopScanningWhenVisitorReturnsFalse() {
         List.of("a", "b", "c").forEach(this::put);
         List<String> seen = new ArrayList<>();
 
@@ -120,15 +120,15 @@ public abstract class KeySpaceContract {
     }
 
     @Test
-    void shouldShowOneInstantInAView() {
+    void shouldProvidePointInTimeView() {
         put("a");
         StateHeader before = keySpace.header();
         try (KeySpaceView view = keySpace.view()) {
             put("b");
-            ChangeSet changes = new ChangeSet();
-            changes.remove(KeyNamespace.DATA, bytes("a"));
-            changes.putLocal("later", bytes("x"));
-            keySpace.commit(changes, before.withApplied(new LogPosition(1, 99)));
+            ChangeSet changeSet = new ChangeSet();
+            changeSet.remove(KeyNamespace.DATA, bytes("a"));
+            changeSet.putLocal("later", bytes("x"));
+            keySpace.commit(changeSet, before.withApplied(new LogPosition(1, 99)));
 
             assertThat(keys(view, KeyNamespace.DATA, KeyRange.ALL, false)).containsExactly("a");
             assertThat(view.get(KeyNamespace.DATA, bytes("a"))).isNotNull();
@@ -139,18 +139,19 @@ public abstract class KeySpaceContract {
     }
 
     private void put(String key) {
-        ChangeSet changes = new ChangeSet();
-        changes.put(KeyNamespace.DATA, bytes(key), new StoredValue(1, bytes("value of " + key)));
+        ChangeSet changeSet = new ChangeSet();
+        changeSet.put(KeyNamespace.DATA, bytes(key), new StoredValue(1, bytes("value of " + key)));
         keySpace.commit(
-                changes,
+                changeSet,
                 keySpace.header()
                         .withApplied(
                                 new LogPosition(1, keySpace.header().applied().index() + 1)));
     }
 
-    private static List<String> keys(KeySpaceReader reader, KeyNamespace space, KeyRange range, boolean reverse) {
+    private static List<String> keys(
+            KeySpaceReader reader, KeyNamespace keyNamespace, KeyRange range, boolean reverse) {
         List<String> keys = new ArrayList<>();
-        reader.scan(space, range, reverse, (key, value) -> keys.add(key.toUtf8()));
+        reader.scan(keyNamespace, range, reverse, (key, value) -> keys.add(key.toUtf8()));
         return keys;
     }
 

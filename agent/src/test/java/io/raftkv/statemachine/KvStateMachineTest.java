@@ -92,7 +92,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldNameTheFirstConditionThatFails() {
+    void shouldReportFirstFailedCondition() {
         write(put(A, "1"));
         CommandResult result = apply(new Command.Write(
                 KeyNamespace.DATA,
@@ -103,7 +103,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldAnswerAWriteThatOnlyChecks() {
+    void shouldAcceptWriteWithOnlyConditions() {
         write(put(A, "1"));
         assertThat(apply(new Command.Write(KeyNamespace.DATA, List.of(new Condition.RevisionIs(A, 1)), List.of())))
                 .isEqualTo(new Written(1, List.of()));
@@ -144,7 +144,7 @@ class KvStateMachineTest {
 
     /** Two restores of one backup begin with the same state, and may not know of each other. */
     @Test
-    void shouldGiveEveryEpochRevisionsOfItsOwn() {
+    void shouldGiveEachEpochADistinctRevisionRange() {
         long second = 1_800_000_000L;
         long before = (1L << 32) + 50;
         long first = new Command.OpenEpoch(second).revisionAfter(before);
@@ -157,7 +157,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldNotTakeTimeBackWithALeaderWhoseClockIsBehind() {
+    void shouldKeepTimestampMonotonicWhenLeaderClockIsBehind() {
         machine.apply(new LogPosition(1, 1), new CommandGroup(5000, List.of(new Command.OpenEpoch(1))));
         machine.apply(new LogPosition(2, 2), new CommandGroup(4000, List.of(new Command.OpenEpoch(1))));
         assertThat(keySpace.header().stampMillis()).isEqualTo(5000);
@@ -181,7 +181,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldSkipWhatIsAppliedAlready() {
+    void shouldSkipAlreadyAppliedEntries() {
         write(put(A, "1"));
         StateHeader before = keySpace.header();
         int commits = keySpace.commits();
@@ -197,7 +197,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldMoveOverEntriesWithoutCommands() {
+    void shouldAdvancePastEntriesWithoutCommands() {
         write(put(A, "1"));
         StateHeader before = keySpace.header();
         assertThat(machine.skip(new LogPosition(3, 7))).isEqualTo(before.withApplied(new LogPosition(3, 7)));
@@ -206,7 +206,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    void shouldStopWhenATermGoesBack() {
+    void shouldFailWhenTermDecreases() {
         machine.skip(new LogPosition(3, 7));
         assertThatThrownBy(() -> machine.skip(new LogPosition(2, 8))).isInstanceOf(InvariantViolation.class);
     }

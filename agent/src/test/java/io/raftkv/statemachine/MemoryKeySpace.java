@@ -16,8 +16,8 @@ public final class MemoryKeySpace implements KeySpace {
     private int commits;
 
     public MemoryKeySpace() {
-        for (KeyNamespace space : KeyNamespace.values()) {
-            values.put(space, new TreeMap<>());
+        for (KeyNamespace keyNamespace : KeyNamespace.values()) {
+            values.put(keyNamespace, new TreeMap<>());
         }
     }
 
@@ -29,15 +29,15 @@ public final class MemoryKeySpace implements KeySpace {
     /** An independent copy of this instant, that can be written to: what a snapshot is to the real one. */
     public MemoryKeySpace copy() {
         MemoryKeySpace copy = new MemoryKeySpace();
-        values.forEach((space, map) -> copy.values.get(space).putAll(map));
+        values.forEach((keyNamespace, map) -> copy.values.get(keyNamespace).putAll(map));
         copy.locals.putAll(locals);
         copy.header = header;
         return copy;
     }
 
     @Override
-    public StoredValue get(KeyNamespace space, Bytes key) {
-        return values.get(space).get(key);
+    public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+        return values.get(keyNamespace).get(key);
     }
 
     @Override
@@ -51,8 +51,8 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-        NavigableMap<Bytes, StoredValue> all = values.get(space);
+    public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+        NavigableMap<Bytes, StoredValue> all = values.get(keyNamespace);
         NavigableMap<Bytes, StoredValue> inRange = range.end() == null
                 ? all.tailMap(range.start(), true)
                 : range.start().compareTo(range.end()) >= 0
@@ -66,16 +66,16 @@ public final class MemoryKeySpace implements KeySpace {
     }
 
     @Override
-    public void commit(ChangeSet changes, StateHeader next) {
+    public void commit(ChangeSet changeSet, StateHeader next) {
         commits++;
-        changes.forEach((key, value) -> {
+        changeSet.forEach((key, value) -> {
             if (value == null) {
                 values.get(key.space()).remove(key.key());
             } else {
                 values.get(key.space()).put(key.key(), value);
             }
         });
-        changes.localEntries().forEach(local -> locals.put(local.getKey(), local.getValue()));
+        changeSet.localEntries().forEach(local -> locals.put(local.getKey(), local.getValue()));
         header = next;
     }
 
@@ -84,8 +84,8 @@ public final class MemoryKeySpace implements KeySpace {
         MemoryKeySpace instant = copy();
         return new KeySpaceView() {
             @Override
-            public StoredValue get(KeyNamespace space, Bytes key) {
-                return instant.get(space, key);
+            public StoredValue get(KeyNamespace keyNamespace, Bytes key) {
+                return instant.get(keyNamespace, key);
             }
 
             @Override
@@ -99,8 +99,8 @@ public final class MemoryKeySpace implements KeySpace {
             }
 
             @Override
-            public void scan(KeyNamespace space, KeyRange range, boolean reverse, ScanVisitor visitor) {
-                instant.scan(space, range, reverse, visitor);
+            public void scan(KeyNamespace keyNamespace, KeyRange range, boolean reverse, ScanVisitor visitor) {
+                instant.scan(keyNamespace, range, reverse, visitor);
             }
 
             @Override

@@ -90,7 +90,7 @@ public final class RandomEntries {
     }
 
     private Command write() {
-        KeyNamespace space = random.nextInt(4) == 0 ? KeyNamespace.SYSTEM : KeyNamespace.DATA;
+        KeyNamespace keyNamespace = random.nextInt(4) == 0 ? KeyNamespace.SYSTEM : KeyNamespace.DATA;
         List<Condition> conditions = new ArrayList<>();
         List<Mutation> mutations = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -103,9 +103,9 @@ public final class RandomEntries {
             mutations.add(
                     random.nextInt(3) == 0
                             ? new Mutation.Delete(key())
-                            : new Mutation.Put(key(), value(), space == KeyNamespace.DATA ? lifetime() : null));
+                            : new Mutation.Put(key(), value(), keyNamespace == KeyNamespace.DATA ? lifetime() : null));
         }
-        return new Command.Write(space, conditions, mutations);
+        return new Command.Write(keyNamespace, conditions, mutations);
     }
 
     private Bytes key() {

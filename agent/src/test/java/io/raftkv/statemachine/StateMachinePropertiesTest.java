@@ -21,7 +21,7 @@ class StateMachinePropertiesTest {
     private final long seed = new Random().nextLong();
 
     @RepeatedTest(20)
-    void shouldComeToOneStateFromOneLog() {
+    void shouldProduceSameStateFromSameLog() {
         List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
         assertThat(content(replayed(log))).as("seed %s", seed).isEqualTo(content(replayed(log)));
     }
@@ -51,7 +51,7 @@ class StateMachinePropertiesTest {
     }
 
     @RepeatedTest(20)
-    void shouldReachTheStateOfAFullReplayFromASnapshotAndTheLogAroundIt() {
+    void shouldMatchFullReplayAfterSnapshotAndOverlappingLog() {
         List<CommittedEntry> log = new RandomEntries(seed).next(ENTRIES);
         int taken = new Random(seed).nextInt(log.size());
         MemoryKeySpace snapshot = replayed(log.subList(0, taken)).copy();
@@ -63,7 +63,7 @@ class StateMachinePropertiesTest {
     }
 
     @RepeatedTest(20)
-    void shouldKeepCountBytesAndHashAsAFullScanFindsThem() {
+    void shouldKeepCountBytesAndHashConsistentWithFullScan() {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
         for (CommittedEntry entry : new RandomEntries(seed).next(ENTRIES)) {
@@ -75,7 +75,7 @@ class StateMachinePropertiesTest {
     }
 
     @RepeatedTest(20)
-    void shouldIndexExactlyTheKeysThatEndAndLeaveNoneWithoutItsSession() {
+    void shouldIndexExactlyTheExpiringKeysAndLeaveNoOrphanedSessionKeys() {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
 
@@ -86,7 +86,7 @@ class StateMachinePropertiesTest {
             keySpace.scan(KeyNamespace.DATA, KeyRange.ALL, false, (key, value) -> {
                 KeyExpiry end = value.end();
                 if (end != null) {
-                    expected.put(end.entry(key), value.revision());
+                    expected.put(end.indexKey(key), value.revision());
                     assertThat(end.kind() == ExpiryKind.DEADLINE
                                     || keySpace.get(KeyNamespace.SYSTEM, SessionRecord.key(end.number())) != null)
                             .as("seed %s", seed)
@@ -107,7 +107,7 @@ class StateMachinePropertiesTest {
     }
 
     @RepeatedTest(20)
-    void shouldNeverTakeRevisionOrStampBack() {
+    void shouldNeverDecreaseRevisionOrTimestamp() {
         MemoryKeySpace keySpace = new MemoryKeySpace();
         KvStateMachine machine = new KvStateMachine(keySpace);
         StateHeader before = keySpace.header();
@@ -121,7 +121,7 @@ class StateMachinePropertiesTest {
     }
 
     @Test
-    void shouldTellStatesApartByTheirHash() {
+    void shouldHashDifferentStatesDifferently() {
         StateHasher hasher = new StateHasher();
         var value = new StoredValue(1, Bytes.utf8("bc"));
         var hash = hasher.of(KeyNamespace.DATA, Bytes.utf8("a"), value);
@@ -144,8 +144,9 @@ class StateMachinePropertiesTest {
     private static List<Object> content(KeySpaceReader reader) {
         List<Object> content = new ArrayList<>();
         content.add(reader.header());
-        for (KeyNamespace space : KeyNamespace.values()) {
-            reader.scan(space, KeyRange.ALL, false, (key, value) -> content.add(List.of(space, key, value)));
+        for (KeyNamespace keyNamespace : KeyNamespace.values()) {
+            reader.scan(
+                    keyNamespace, KeyRange.ALL, false, (key, value) -> content.add(List.of(keyNamespace, key, value)));
         }
         return content;
     }

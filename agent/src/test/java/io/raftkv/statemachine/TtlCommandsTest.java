@@ -27,17 +27,17 @@ final class TtlCommandsTest {
     private AppliedChanges trail;
 
     @Test
-    void shouldCountFromTheHighestReadingOfTheEntrysOwnTerm() {
+    void shouldStartTtlFromHighestClockReadingOfEntryTerm() {
         apply(new ClockReading(TERM, 7000), Command.Expire.TICK);
 
         apply(new ClockReading(TERM, 6000), put(KEY, new ExpiryPolicy.Ttl(1000)));
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.at(8000));
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.atDeadline(8000));
         apply(new ClockReading(TERM - 1, 9000), put(KEY, new ExpiryPolicy.Ttl(1000)));
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.at(8000));
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.atDeadline(8000));
     }
 
     @Test
-    void shouldExpireOnlyTheRevisionThatWasFoundAndOnlyWhenItIsDue() {
+    void shouldExpireOnlyMatchingRevisionAndOnlyWhenDue() {
         at(0, put(KEY, new ExpiryPolicy.Ttl(1000)));
         Command first = new Command.Expire(List.of(new RevisionIs(KEY, 1)));
 
@@ -51,7 +51,7 @@ final class TtlCommandsTest {
     }
 
     @Test
-    void shouldNotEndASessionThatTheLeaderOfAnotherTermFoundDue() {
+    void shouldIgnoreSessionExpiryDecidedInAnotherTerm() {
         long id = open();
 
         assertThat(at(0, new Command.EndSession(id, TERM - 1))).isEqualTo(new CommandResult.SessionGone(id));
@@ -59,7 +59,7 @@ final class TtlCommandsTest {
     }
 
     @Test
-    void shouldEndAThousandKeysInOneCommandAndTakeNoMoreAfterwards() {
+    void shouldDeleteAThousandSessionKeysPerCommandAndRejectNewKeys() {
         long id = open();
         IntStream.rangeClosed(0, 1000).forEach(i -> at(0, put(Bytes.utf8("k" + i), new ExpiryPolicy.Session(id))));
 
@@ -75,7 +75,7 @@ final class TtlCommandsTest {
     }
 
     @Test
-    void shouldLeaveAKeyThatAnotherSessionHasTakenOver() {
+    void shouldKeepKeyReattachedToAnotherSession() {
         long first = open();
         long second = open();
         at(0, put(KEY, new ExpiryPolicy.Session(first)));
@@ -83,18 +83,20 @@ final class TtlCommandsTest {
 
         at(0, new Command.EndSession(first, 0));
 
-        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.with(second));
+        assertThat(state.get(KeyNamespace.DATA, KEY).end()).isEqualTo(KeyExpiry.withSession(second));
     }
 
     @Test
-    void shouldStoreEndsAndSessionsByteForByte() {
-        StoredValue value = new StoredValue(12, Bytes.utf8("v"), KeyExpiry.with(58));
+    void shouldEncodeExpiriesAndSessionsToExactBytes() {
+        StoredValue value = new StoredValue(12, Bytes.utf8("v"), KeyExpiry.withSession(58));
         SessionRecord session = new SessionRecord(10_000, Bytes.utf8("w"), Bytes.utf8("op"), Bytes.EMPTY);
 
         assertThat(hex(value.encode())).isEqualTo("800000000000000c" + "02" + "000000000000003a" + "76");
         assertThat(StoredValue.decode(value.encode())).isEqualTo(value);
-        assertThat(hex(KeyExpiry.at(258).entry(KEY).unsafeArray())).isEqualTo("6475652f" + "0000000000000102" + "61");
-        assertThat(hex(KeyExpiry.with(58).entry(KEY).unsafeArray())).isEqualTo("6f662f" + "000000000000003a" + "61");
+        assertThat(hex(KeyExpiry.atDeadline(258).indexKey(KEY).unsafeArray()))
+                .isEqualTo("6475652f" + "0000000000000102" + "61");
+        assertThat(hex(KeyExpiry.withSession(58).indexKey(KEY).unsafeArray()))
+                .isEqualTo("6f662f" + "000000000000003a" + "61");
         assertThat(SessionRecord.key(58).toUtf8()).isEqualTo("session/000000000000003a");
         assertThat(hex(session.encode().unsafeArray()))
                 .isEqualTo("0000000000002710" + "0000000177" + "000000026f70" + "00000000");
@@ -108,8 +110,9 @@ final class TtlCommandsTest {
         return ((CommandResult.SessionOpened) at(0, new Command.OpenSession(1000, Bytes.EMPTY, Bytes.EMPTY))).id();
     }
 
-    private static Command put(Bytes key, ExpiryPolicy lifetime) {
-        return new Command.Write(KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key, Bytes.EMPTY, lifetime)));
+    private static Command put(Bytes key, ExpiryPolicy expiryPolicy) {
+        return new Command.Write(
+                KeyNamespace.DATA, List.of(), List.of(new Mutation.Put(key, Bytes.EMPTY, expiryPolicy)));
     }
 
     private CommandResult at(long clockMillis, Command command) {

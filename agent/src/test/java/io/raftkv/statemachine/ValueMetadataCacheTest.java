@@ -26,14 +26,14 @@ final class ValueMetadataCacheTest {
     }
 
     @RepeatedTest(5)
-    void shouldSayWhatWasWrittenLastOrNothing() {
+    void shouldReturnLatestWriteOrMiss() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         int keys = 1 << 8 + random.nextInt(10);
         Map<Integer, ValueMetadata> expected = new HashMap<>();
         for (int i = 0; i < 200_000; i++) {
             int number = random.nextInt(keys);
-            ValueMetadata found = recent.of(KeyNamespace.DATA, key(number));
+            ValueMetadata found = recent.get(KeyNamespace.DATA, key(number));
             if (found != null) {
                 assertThat(found).as("seed %s, step %s", seed, i).isEqualTo(expected.get(number));
             }
@@ -48,7 +48,7 @@ final class ValueMetadataCacheTest {
     }
 
     @Test
-    void shouldKnowNearlyAllKeysThatHaveRoom() {
+    void shouldRetainMostKeysWithinCapacity() {
         int keys = (int) (HEAP_BYTES / 2048 / 4);
         for (int round = 0; round < 3; round++) {
             for (int number = 0; number < keys; number++) {
@@ -57,27 +57,27 @@ final class ValueMetadataCacheTest {
         }
         int known = 0;
         for (int number = 0; number < keys; number++) {
-            known += recent.of(KeyNamespace.DATA, key(number)) == null ? 0 : 1;
+            known += recent.get(KeyNamespace.DATA, key(number)) == null ? 0 : 1;
         }
         assertThat(known).isGreaterThan(keys * 9 / 10);
     }
 
     @Test
-    void shouldNotKeepLongKeysWhichCouldFillTheMemory() {
+    void shouldNotCacheOversizedKeys() {
         Bytes longest = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX]);
         Bytes tooLong = Bytes.wrap(new byte[ValueMetadataCache.KEY_BYTES_MAX + 1]);
         recent.put(KeyNamespace.DATA, longest, figures(1));
         recent.put(KeyNamespace.DATA, tooLong, figures(2));
-        assertThat(recent.of(KeyNamespace.DATA, longest)).isEqualTo(figures(1));
-        assertThat(recent.of(KeyNamespace.DATA, tooLong)).isNull();
+        assertThat(recent.get(KeyNamespace.DATA, longest)).isEqualTo(figures(1));
+        assertThat(recent.get(KeyNamespace.DATA, tooLong)).isNull();
     }
 
     @Test
-    void shouldNotMistakeAKeyForThatOfTheOtherSpace() {
+    void shouldDistinguishSameKeyInDifferentSpaces() {
         recent.put(KeyNamespace.DATA, key(1), figures(1));
-        assertThat(recent.of(KeyNamespace.SYSTEM, key(1))).isNull();
+        assertThat(recent.get(KeyNamespace.SYSTEM, key(1))).isNull();
         recent.put(KeyNamespace.SYSTEM, key(1), figures(2));
         recent.remove(KeyNamespace.SYSTEM, key(1));
-        assertThat(recent.of(KeyNamespace.DATA, key(1))).isEqualTo(figures(1));
+        assertThat(recent.get(KeyNamespace.DATA, key(1))).isEqualTo(figures(1));
     }
 }

@@ -23,7 +23,7 @@ final class CertificateGeneratorTest {
     Path directory;
 
     @Test
-    void shouldMakeWhatOpensslTakesForItsPurposeAndNoOther() throws Exception {
+    void shouldIssueCertificatesThatOpensslAcceptsOnlyForTheirPurpose() throws Exception {
         Files.writeString(directory.resolve("ca.pem"), authority.pem());
         Files.writeString(
                 directory.resolve("node.pem"),
@@ -41,18 +41,18 @@ final class CertificateGeneratorTest {
     }
 
     @Test
-    void shouldReadBackCertificateAndKeyFromOneFileWhateverItsLength() throws IOException {
+    void shouldRoundTripCertificateAndKeyOfAnySizeInOneFile() throws IOException {
         for (int count : new int[] {1, 9, 20, 5000}) {
             List<String> hosts = IntStream.range(0, count)
                     .mapToObj(i -> "node" + i + ".example")
                     .toList();
-            IssuedCertificate issued = TestAuthority.days(0, 1).node(authority.own(), "node", hosts);
+            IssuedCertificate issued = TestAuthority.days(0, 1).issueNode(authority.own(), "node", hosts);
             Path file = Files.writeString(directory.resolve("node.pem"), issued.pem());
 
             X509Certificate read = PemFiles.certificates(file).get(0);
             assertThat(CertificateNames.of(read).names()).isEqualTo(hosts);
             assertThat(PemFiles.isPair(read, PemFiles.privateKey(file))).isTrue();
-            assertThat(PemFiles.isSigned(read, List.of(authority.own().certificate())))
+            assertThat(PemFiles.isSignedByAny(read, List.of(authority.own().certificate())))
                     .isTrue();
             assertThat(read.getBasicConstraints()).as("it signs nothing").isEqualTo(-1);
         }
@@ -83,7 +83,7 @@ final class CertificateGeneratorTest {
         "bücher.example, false",
         "'', false"
     })
-    void shouldKnowWhatCanBeTheNameOfAHost(String text, boolean isHost) {
+    void shouldValidateHostNames(String text, boolean isHost) {
         assertThat(CertificateNames.isHost(text)).isEqualTo(isHost);
     }
 

@@ -31,9 +31,9 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void shouldKeepWhatWorksAndSayWhyUntilTheFilesAreRight() throws IOException {
+    void shouldKeepActiveCertificateAndReportProblemUntilFilesAreValid() throws IOException {
         CertificateReloader files = new CertificateReloader(
-                PortTlsFiles.ofMembers(node, node, ca, Optional.of(new PeerName(MEMBER, "127.0.0.1"))));
+                PortTlsFiles.ofRaft(node, node, ca, Optional.of(new PeerName(MEMBER, "127.0.0.1"))));
         IssuedCertificate next = authority.member();
 
         assertRefused(files, new IssuedCertificate(next.certificate(), first.key()).pem(), "does not belong to");
@@ -55,13 +55,13 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void shouldNotComplainOfAKeyThatFollowsItsCertificate() throws IOException {
+    void shouldNotReportProblemWhenKeyIsUpdatedAfterCertificate() throws IOException {
         Path key = put(directory.resolve("node.key"), PemFiles.text(first.key()));
         CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, key, Optional.empty()));
         IssuedCertificate next = authority.member();
 
         put(node, PemFiles.text(next.certificate()));
-        files.look();
+        files.reloadIfChanged();
         assertThat(files.problem()).isEmpty();
         put(key, PemFiles.text(next.key()));
         lookTwice(files);
@@ -70,7 +70,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void shouldFollowADirectoryWhoseLinkIsExchanged() throws IOException {
+    void shouldReloadWhenDirectorySymlinkIsSwapped() throws IOException {
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("."));
         Path link = Files.createSymbolicLink(directory.resolve("tls.pem"), Path.of("..data/node.pem"));
         CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(link, link, Optional.empty()));
@@ -87,7 +87,7 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void shouldTakeAnotherAuthorityButNeitherHalfOfOneNorTheLossOfItsOwn() throws IOException {
+    void shouldAcceptAdditionalCaButRejectTruncatedCaOrRemovedIssuer() throws IOException {
         CertificateReloader files = new CertificateReloader(PortTlsFiles.ofHttp(node, node, Optional.of(ca)));
         String other = TestAuthority.named("next").pem();
 
@@ -104,16 +104,17 @@ final class CertificateReloaderTest {
     }
 
     @Test
-    void shouldKnowAMemberByAnAlternativeNameOnly() throws CertificateParsingException {
+    void shouldIdentifyMemberOnlyBySubjectAlternativeName() throws CertificateParsingException {
         PeerName exact = new PeerName(MEMBER, "");
         PeerName any = new PeerName("*.db.corp", "");
 
-        assertThat(exact.isIn(authority.server("Member.RaftKV").certificate())).isTrue();
-        assertThat(exact.isIn(authority.client(MEMBER).certificate())).isFalse();
-        assertThat(exact.isIn(authority.server("*.raftkv").certificate())).isFalse();
-        assertThat(any.isIn(authority.server("node1.db.corp").certificate())).isTrue();
-        assertThat(any.isIn(authority.server("*.db.corp").certificate())).isTrue();
-        assertThat(any.isIn(authority.server("a.b.db.corp", "db.corp").certificate()))
+        assertThat(exact.matches(authority.server("Member.RaftKV").certificate()))
+                .isTrue();
+        assertThat(exact.matches(authority.client(MEMBER).certificate())).isFalse();
+        assertThat(exact.matches(authority.server("*.raftkv").certificate())).isFalse();
+        assertThat(any.matches(authority.server("node1.db.corp").certificate())).isTrue();
+        assertThat(any.matches(authority.server("*.db.corp").certificate())).isTrue();
+        assertThat(any.matches(authority.server("a.b.db.corp", "db.corp").certificate()))
                 .isFalse();
     }
 
@@ -126,7 +127,7 @@ final class CertificateReloaderTest {
     }
 
     private static void lookTwice(CertificateReloader files) {
-        files.look();
-        files.look();
+        files.reloadIfChanged();
+        files.reloadIfChanged();
     }
 }

@@ -20,8 +20,8 @@ final class IntermediateCaTest {
 
     private final IssuedCertificate root = days(-9, 900).authority("root");
     private final IssuedCertificate issuing = days(-9, 900).authority("issuing");
-    private final X509Certificate intermediate = days(-9, 800).crossSigned(root, issuing.certificate());
-    private final X509Certificate expired = days(-9, -1).crossSigned(root, issuing.certificate());
+    private final X509Certificate intermediate = days(-9, 800).crossSign(root, issuing.certificate());
+    private final X509Certificate expired = days(-9, -1).crossSign(root, issuing.certificate());
     private final IssuedCertificate leaf = leafFor(HOST, "localhost");
 
     @TempDir
@@ -59,7 +59,7 @@ final class IntermediateCaTest {
             assertRejected(port, "'issuing', which expired at", next, expired);
             assertRejected(port, "intermediate", next);
             assertRejected(port, "not for this node's advertised host", leafFor("web.corp", "localhost"), intermediate);
-            assertRejected(port, "serverAuth", days(-1, 30).client(issuing, HOST), intermediate);
+            assertRejected(port, "serverAuth", days(-1, 30).issueClient(issuing, HOST), intermediate);
             assertAccepted(port, next, intermediate);
         }
     }
@@ -78,10 +78,13 @@ final class IntermediateCaTest {
     void shouldRejectAnIssuerThatIsNotACa() throws IOException {
         install(leaf, intermediate);
         CertificateReloader port = new CertificateReloader(raft(root.certificate()));
-        IssuedCertificate server = days(-1, 30).node(root, "server", List.of("web.corp"));
+        IssuedCertificate server = days(-1, 30).issueNode(root, "server", List.of("web.corp"));
 
         assertRejected(
-                port, "fails path validation", days(-1, 30).node(server, "node", List.of(HOST)), server.certificate());
+                port,
+                "fails path validation",
+                days(-1, 30).issueNode(server, "node", List.of(HOST)),
+                server.certificate());
     }
 
     @Test
@@ -106,8 +109,8 @@ final class IntermediateCaTest {
 
     @Test
     void shouldFindTheEarliestExpiryInTheCertificateFileAndInTheCaFile() throws IOException {
-        X509Certificate expiring = days(-9, 2).crossSigned(root, issuing.certificate());
-        X509Certificate expiringRoot = days(-9, 1).crossSigned(root, root.certificate());
+        X509Certificate expiring = days(-9, 2).crossSign(root, issuing.certificate());
+        X509Certificate expiringRoot = days(-9, 1).crossSign(root, root.certificate());
 
         install(leaf, expiring);
         assertThat(raft(root.certificate()).read().firstToExpire()).isEqualTo(expiring);
@@ -158,16 +161,16 @@ final class IntermediateCaTest {
 
     private void reload(CertificateReloader port, IssuedCertificate next, X509Certificate... chain) throws IOException {
         install(next, chain);
-        port.look();
-        port.look();
+        port.reloadIfChanged();
+        port.reloadIfChanged();
     }
 
     private IssuedCertificate leafFor(String... hosts) {
-        return days(-1, 365).node(issuing, "node", List.of(hosts));
+        return days(-1, 365).issueNode(issuing, "node", List.of(hosts));
     }
 
     private X509Certificate intermediateNamed(String name) {
-        return days(-9, 800).crossSigned(root, days(-9, 800).authority(name).certificate());
+        return days(-9, 800).crossSign(root, days(-9, 800).authority(name).certificate());
     }
 
     private void install(IssuedCertificate own, X509Certificate... chain) throws IOException {
@@ -180,7 +183,7 @@ final class IntermediateCaTest {
     }
 
     private PortTlsFiles raft(X509Certificate... authorities) throws IOException {
-        return PortTlsFiles.ofMembers(node(), node(), caFile(List.of(authorities)), Optional.empty());
+        return PortTlsFiles.ofRaft(node(), node(), caFile(List.of(authorities)), Optional.empty());
     }
 
     private Path caFile(List<X509Certificate> authorities) throws IOException {

@@ -33,7 +33,7 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldReadTheOlderFormsOfKeys() throws Exception {
+    void shouldReadPkcs1AndSec1Keys() throws Exception {
         assertThat(PemFiles.privateKey(directory.resolve("rsa.pkcs1")))
                 .isEqualTo(PemFiles.privateKey(directory.resolve("rsa.key")));
         assertThat(PemFiles.privateKey(directory.resolve("ec.sec1")).getAlgorithm())
@@ -41,7 +41,7 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldReadWhatEditorsAndExportsAdd() throws Exception {
+    void shouldTolerateTextAddedByEditorsAndExports() throws Exception {
         String certificate = Files.readString(directory.resolve("node.pem"));
         String key = Files.readString(directory.resolve("rsa.key"));
         for (Path file : new Path[] {
@@ -55,18 +55,18 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldKnowForWhichHostsACertificateIs() throws Exception {
+    void shouldMatchHostsAgainstCertificateNames() throws Exception {
         openssl("req -x509 -key ec.key -out names.pem -days 2 -subj /CN=other"
                 + " -addext subjectAltName=DNS:node1,DNS:*.example.org,IP:192.0.2.1,IP:2001:db8::1");
         CertificateNames names = names("names.pem");
 
         for (String host : List.of("node1", "NODE1", "a.example.org", "192.0.2.1", "2001:db8::1")) {
-            assertThat(names.include(host)).as(host).isTrue();
+            assertThat(names.matches(host)).as(host).isTrue();
         }
         for (String host : List.of("other", "node2", "example.org", "a.b.example.org", "192.0.2.2")) {
-            assertThat(names.include(host)).as(host).isFalse();
+            assertThat(names.matches(host)).as(host).isFalse();
         }
-        assertThat(names("node.pem").include("node")).isTrue();
+        assertThat(names("node.pem").matches("node")).isTrue();
     }
 
     private static CertificateNames names(String file) throws IOException {
@@ -98,7 +98,7 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldNameOtherFormatsAndTheirConversion() throws Exception {
+    void shouldIdentifyUnsupportedFormatsAndSuggestConversion() throws Exception {
         openssl("pkcs12 -export -in node.pem -inkey rsa.key -passout pass:x -out node.p12");
         openssl("pkey -in ec.key -outform DER -out key.der");
         openssl("base64 -in rsa.key -out key.base64");
@@ -125,7 +125,7 @@ class PemFilesTest {
     }
 
     @Test
-    void shouldSayHowToConvertAnEncryptedKey() {
+    void shouldExplainHowToConvertEncryptedKey() {
         assertThatThrownBy(() -> PemFiles.privateKey(directory.resolve("encrypted.key")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("encrypted.key contains an encrypted key")

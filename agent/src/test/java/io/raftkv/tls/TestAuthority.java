@@ -31,15 +31,15 @@ public record TestAuthority(IssuedCertificate own) {
     }
 
     public IssuedCertificate member(int fromDay, int untilDay) {
-        return days(fromDay, untilDay).node(own, "node", List.of("127.0.0.1", MEMBER));
+        return days(fromDay, untilDay).issueNode(own, "node", List.of("127.0.0.1", MEMBER));
     }
 
     public IssuedCertificate server(String... hosts) {
-        return days(-1, 30).node(own, "server", List.of(hosts));
+        return days(-1, 30).issueNode(own, "server", List.of(hosts));
     }
 
     public IssuedCertificate client(String name) {
-        return days(-1, 30).client(own, name);
+        return days(-1, 30).issueClient(own, name);
     }
 
     /** At once. */

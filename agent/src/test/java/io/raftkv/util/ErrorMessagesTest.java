@@ -19,7 +19,7 @@ final class ErrorMessagesTest {
     private static final String FILE = "/srv/backup";
 
     @Test
-    void shouldSayInWordsWhatTheJdkSaysByTheNameOfAnException() {
+    void shouldDescribeFileSystemExceptionsReadably() {
         List<FileSystemException> problems = List.of(
                 new NoSuchFileException(FILE),
                 new AccessDeniedException(FILE),
@@ -39,7 +39,7 @@ final class ErrorMessagesTest {
     }
 
     @Test
-    void shouldLeaveWordsAsTheyAre() {
+    void shouldKeepExistingMessages() {
         assertThat(ErrorMessages.of(new IOException("cut off"))).isEqualTo("cut off");
         FileSystemException full = new FileSystemException(FILE, null, "No space left on device");
         assertThat(ErrorMessages.of(full)).isEqualTo(FILE + ": No space left on device");

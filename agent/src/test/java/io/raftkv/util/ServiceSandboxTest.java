@@ -12,13 +12,13 @@ final class ServiceSandboxTest {
     private static final IOException READ_ONLY = new IOException("/srv/audit/audit.log: Read-only file system");
 
     @Test
-    void shouldNameTheDropInForAPlaceOutsideTheServicesOwn() {
+    void shouldSuggestDropInForPathOutsideSandbox() {
         assertThat(ServiceSandbox.remedy(Path.of("/srv/audit"), READ_ONLY, SERVICE))
                 .hasValueSatisfying(remedy -> assertThat(remedy).contains("ReadWritePaths=/srv/audit "));
     }
 
     @Test
-    void shouldLeaveOtherFailuresToTheDisk() {
+    void shouldSuggestNothingForOtherFailures() {
         assertThat(ServiceSandbox.remedy(Path.of("/var/lib/raftkv/audit"), READ_ONLY, SERVICE))
                 .isEmpty();
         assertThat(ServiceSandbox.remedy(Path.of("/srv/audit"), READ_ONLY, Map.of()))

@@ -83,7 +83,7 @@ class WalConcurrencyTest {
     }
 
     @Test
-    void shouldCopyARangeWhileTheLogIsWrittenAndShortened() throws Exception {
+    void shouldCopyRangeDuringAppendsAndTruncation() throws Exception {
         WalOptions options = new WalOptions(64 << 10, WalFixture.CLUSTER, 1);
         Path source = directory.resolve("source");
         ExecutorService writer = Executors.newSingleThreadExecutor();

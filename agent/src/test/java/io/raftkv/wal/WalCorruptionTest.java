@@ -40,7 +40,7 @@ class WalCorruptionTest {
     private record Damage(Path file, long from, long to, boolean cutOff, byte[] damaged) {}
 
     @Test
-    void shouldJudgeALogThatIsCutOffAnywhere() throws IOException {
+    void shouldHandleTruncationAtAnyOffset() throws IOException {
         for (Path segment : log.segments()) {
             byte[] content = log.content(segment);
             for (int length = 0; length < content.length; length += step(segment, length)) {
@@ -50,7 +50,7 @@ class WalCorruptionTest {
     }
 
     @Test
-    void shouldJudgeAFlippedBitAnywhere() throws IOException {
+    void shouldHandleBitFlipAtAnyOffset() throws IOException {
         for (Path segment : log.segments()) {
             for (int at = 0; at < log.content(segment).length; at += step(segment, at)) {
                 byte[] content = log.content(segment);
@@ -66,7 +66,7 @@ class WalCorruptionTest {
     }
 
     @Test
-    void shouldJudgeRangesOfZerosAndOfGarbage() throws IOException {
+    void shouldHandleZeroedAndGarbageRanges() throws IOException {
         System.out.println("wal corruption seed=" + SEED);
         Random random = new Random(SEED);
         for (int round = 0; round < RANGES; round++) {
@@ -110,7 +110,7 @@ class WalCorruptionTest {
      * What stands before the log is the snapshot's business: the start rules compare its index with the first entry.
      */
     @Test
-    void shouldSayWhereTheLogBeginsWhenTheFirstSegmentIsMissing() throws IOException {
+    void shouldReportFirstIndexWhenFirstSegmentIsMissing() throws IOException {
         Map<Path, byte[]> files = log.files();
         files.remove(log.segments().get(0));
         WalReport report = new WalScanner(SmallLog.diskOf(files), SmallLog.DIRECTORY).run();
@@ -132,7 +132,7 @@ class WalCorruptionTest {
     }
 
     @Test
-    void shouldRefuseASegmentTwiceOrUnderAStrangeName() throws IOException {
+    void shouldRejectDuplicateOrMisnamedSegment() throws IOException {
         Map<Path, byte[]> twice = log.files();
         twice.put(SmallLog.DIRECTORY.resolve("0000000004-0000000000000000025.wal"), log.content(log.lastSegment()));
         requireRefused(twice, "twice");
@@ -152,7 +152,7 @@ class WalCorruptionTest {
     }
 
     @Test
-    void shouldNotTakeARecordOfAnotherSegmentOrPlaceForOneOfThisLog() throws IOException {
+    void shouldNotAcceptRecordCopiedFromAnotherSegmentOrOffset() throws IOException {
         SmallLog.Record last = log.records().get(log.records().size() - 1);
         byte[] content = log.content(log.lastSegment());
         byte[] record = Arrays.copyOfRange(content, (int) last.offset(), (int) (last.offset() + last.length()));

@@ -32,7 +32,7 @@ class WalCrashTest {
      * the failure too. What that one finds it takes for durable, so it must have made it so.
      */
     @Test
-    void shouldMakeDurableWhatItFindsAfterAForceFailed() throws IOException {
+    void shouldMakeRecoveredEntriesDurableAfterFailedFsync() throws IOException {
         SimulatedDisk disk = new SimulatedDisk(1);
         WalFixture fixture = new WalFixture(disk, DIRECTORY);
         Wal wal = fixture.open().wal();
@@ -54,7 +54,7 @@ class WalCrashTest {
     }
 
     @Test
-    void shouldCloseForGoodWhenAForceFails() throws IOException {
+    void shouldClosePermanentlyWhenFsyncFails() throws IOException {
         for (int successes = 0; successes < 8; successes++) {
             SimulatedDisk disk = new SimulatedDisk(successes);
             List<String> failures = new ArrayList<>();
@@ -96,7 +96,7 @@ class WalCrashTest {
     }
 
     @Test
-    void shouldCloseForGoodWhenTheDiskIsFullAndKeepWhatWasAcknowledged() throws IOException {
+    void shouldClosePermanentlyOnFullDiskAndKeepAcknowledgedEntries() throws IOException {
         for (long free = 0; free < 6000; free += 500) {
             SimulatedDisk disk = new SimulatedDisk(free);
             Wal wal = new WalFixture(disk, DIRECTORY).open().wal();

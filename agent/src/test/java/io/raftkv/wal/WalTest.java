@@ -45,7 +45,7 @@ class WalTest {
     }
 
     @Test
-    void shouldReadAfterReopeningWhatWasAppended() throws IOException {
+    void shouldReadAppendedEntriesAfterReopening() throws IOException {
         List<WalEntry> written = new ArrayList<>(entries(1, 1, 3, 100));
         written.add(new WalEntry(2, 4, WalEntryType.NO_OP, 0, new byte[0]));
         written.add(WalFixture.configuration(2, 5, "node1:7000"));
@@ -65,7 +65,7 @@ class WalTest {
     }
 
     @Test
-    void shouldGoOnAppendingAfterReopening() throws IOException {
+    void shouldContinueAppendingAfterReopening() throws IOException {
         for (int life = 0; life < 5; life++) {
             try (Wal wal = fixture().open().wal()) {
                 wal.append(entries(1, life * 10 + 1, life * 10 + 10, 50));
@@ -105,7 +105,7 @@ class WalTest {
     }
 
     @Test
-    void shouldRefuseEntriesThatDoNotFollow() throws IOException {
+    void shouldRejectOutOfSequenceEntries() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             wal.append(entries(2, 1, 3, 10));
             assertThatThrownBy(() -> wal.append(entries(2, 5, 5, 10))).isInstanceOf(IllegalArgumentException.class);
@@ -115,7 +115,7 @@ class WalTest {
     }
 
     @Test
-    void shouldDropTheSuffixAcrossSegmentsAndGoOn() throws IOException {
+    void shouldTruncateSuffixAcrossSegmentsAndContinueAppending() throws IOException {
         for (int kept = 0; kept <= 30; kept++) {
             Path own = directory.resolve("kept-" + kept);
             WalFixture fixture = new WalFixture(disk, own);
@@ -159,15 +159,15 @@ class WalTest {
     }
 
     @Test
-    void shouldKeepWhatAHoldNeedsUntilItIsClosed() throws IOException {
+    void shouldRetainHeldEntriesUntilHoldIsClosed() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             appendOneByOne(wal, entries(1, 1, 60, 400));
             LogHold backup = wal.hold(20);
             LogHold later = wal.hold(40);
             wal.truncatePrefix(50);
             assertThat(wal.firstIndex()).isGreaterThan(1).isLessThanOrEqualTo(20);
-            assertThat(backup.keptBytes()).isGreaterThan(later.keptBytes());
-            assertThat(later.keptBytes()).isPositive();
+            assertThat(backup.retainedBytes()).isGreaterThan(later.retainedBytes());
+            assertThat(later.retainedBytes()).isPositive();
             later.close();
             assertThat(wal.firstIndex()).isLessThanOrEqualTo(20);
             backup.close();
@@ -177,7 +177,7 @@ class WalTest {
     }
 
     @Test
-    void shouldKeepTheNewLogWhenAHoldOnTheOldOneEnds() throws IOException {
+    void shouldKeepNewLogWhenHoldFromBeforeResetIsClosed() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             appendOneByOne(wal, entries(1, 1, 60, 400));
             LogHold backup = wal.hold(1);
@@ -220,7 +220,7 @@ class WalTest {
     }
 
     @Test
-    void shouldUseTheSpareAndLeaveNoneBehind() throws IOException {
+    void shouldUseSpareSegmentAndDeleteItOnClose() throws IOException {
         try (Wal wal = fixture().open().wal()) {
             wal.append(entries(1, 1, 1, 3000));
             assertThat(directory.resolve("next.spare")).hasSize(WalFixture.SEGMENT_BYTES);
@@ -275,7 +275,7 @@ class WalTest {
         }
         List<Long> visited = new ArrayList<>();
         try (OpenSegments files = OpenSegments.open(disk, directory, SegmentRange.ALL)) {
-            new WalScanner(disk, directory).judge(files, new WalRecordVisitor() {
+            new WalScanner(disk, directory).scanSegments(files, new WalRecordVisitor() {
                 @Override
                 public void segment(Path file, SegmentHeader header) {
                     visited.add(header.sequence());
@@ -291,7 +291,7 @@ class WalTest {
     }
 
     @Test
-    void shouldTakeNoCallsOnceClosed() throws IOException {
+    void shouldRejectCallsAfterClose() throws IOException {
         Wal wal = fixture().open().wal();
         wal.append(entries(1, 1, 1, 10));
         wal.close();
@@ -303,15 +303,15 @@ class WalTest {
     /** What it has open may be the last copy. A new leader cuts its end, writes go on, and a snapshot makes its start superfluous. */
     @ParameterizedTest
     @ValueSource(longs = {34, 33, 15})
-    void shouldGoOnAndSaySoWhenItsFilesAreDeleted(long kept) throws IOException {
+    void shouldKeepWorkingAndDetectDeletedFiles(long kept) throws IOException {
         try (Wal wal = fixture().open().wal()) {
             appendOneByOne(wal, entries(1, 1, 34, 500));
-            assertThat(wal.isAtItsNames()).isTrue();
+            assertThat(wal.isPresentOnDisk()).isTrue();
             assertThat(disk.list(directory)).contains(directory.resolve("next.spare"));
             for (Path file : disk.list(directory)) {
                 disk.delete(file);
             }
-            assertThat(wal.isAtItsNames()).isFalse();
+            assertThat(wal.isPresentOnDisk()).isFalse();
 
             wal.truncateSuffix(kept);
             appendOneByOne(wal, entries(2, kept + 1, 50, 500));
@@ -319,7 +319,7 @@ class WalTest {
             List<WalEntry> expected = new ArrayList<>(entries(1, 1, kept, 500));
             expected.addAll(entries(2, kept + 1, 50, 500));
             assertThat(described(readAll(wal))).isEqualTo(described(expected));
-            assertThat(wal.isAtItsNames()).as("new segments do not hide it").isFalse();
+            assertThat(wal.isPresentOnDisk()).as("new segments do not hide it").isFalse();
             wal.truncatePrefix(20);
             assertThat(wal.firstIndex()).isGreaterThan(1);
         }

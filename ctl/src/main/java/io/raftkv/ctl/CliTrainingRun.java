@@ -23,13 +23,13 @@ import java.util.Map;
  */
 final class CliTrainingRun {
     /** The hidden word that {@code class-archive} calls, with an empty directory behind it. */
-    static final String WORD = "__rehearse";
+    static final String COMMAND_NAME = "__rehearse";
 
-    private static final String MISSING = "missing";
+    private static final String MISSING_KEY = "missing";
 
     private static final List<String> COMMANDS = List.of(
             "kv get key --context rehearsal --timeout 10s",
-            "kv get " + MISSING,
+            "kv get " + MISSING_KEY,
             "kv put key value",
             "kv delete key",
             "kv list",
@@ -39,7 +39,7 @@ final class CliTrainingRun {
             "health",
             "--version",
             "--help",
-            ShellCompletion.WORD + " kv g");
+            ShellCompletion.COMMAND_NAME + " kv g");
 
     private static final String CONTEXTS = """
             apiVersion: raftkvctl/v1
@@ -59,11 +59,11 @@ final class CliTrainingRun {
             """;
 
     /** By path. Every other one gets an empty object. */
-    private static final Map<String, String> ANSWERS = Map.of(
+    private static final Map<String, String> RESPONSES = Map.of(
             "/keys",
             """
             {"keys": ["key"], "count": 1}""",
-            "/keys/" + MISSING,
+            "/keys/" + MISSING_KEY,
             """
             {"error": "no such key", "code": "KEY_NOT_FOUND"}""",
             "/health",
@@ -102,8 +102,8 @@ final class CliTrainingRun {
             environment.put("RAFTKVCTL_CONFIG", contexts.toString());
             for (String command : COMMANDS) {
                 int status = RaftkvCtl.run(List.of(command.split(" ")), environment, console);
-                boolean asPlanned = command.endsWith(MISSING) && status == ExitCode.NOT_FOUND.value();
-                failure = failure == ExitCode.OK.value() && !asPlanned ? status : failure;
+                boolean expectedFailure = command.endsWith(MISSING_KEY) && status == ExitCode.NOT_FOUND.value();
+                failure = failure == ExitCode.OK.value() && !expectedFailure ? status : failure;
             }
             return failure;
         } catch (IOException e) {
@@ -115,14 +115,14 @@ final class CliTrainingRun {
         try {
             while (true) {
                 Socket client = agent.accept();
-                DaemonThreads.start("rehearsal", () -> answer(client));
+                DaemonThreads.start("rehearsal", () -> respond(client));
             }
         } catch (IOException closed) {
             // the rehearsal is over
         }
     }
 
-    private static void answer(Socket client) {
+    private static void respond(Socket client) {
         try (client) {
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
@@ -135,8 +135,8 @@ final class CliTrainingRun {
                 }
                 long unused = in.skip(length);
                 String path = request.split("[ ?]", -1)[1];
-                String body = ANSWERS.getOrDefault(path, "{}");
-                String reply = (path.endsWith(MISSING) ? "HTTP/1.1 404 Not Found" : "HTTP/1.1 200 OK")
+                String body = RESPONSES.getOrDefault(path, "{}");
+                String reply = (path.endsWith(MISSING_KEY) ? "HTTP/1.1 404 Not Found" : "HTTP/1.1 200 OK")
                         + "\r\nX-Raftkv-Cluster: 00000000-0000-0000-0000-000000000000/1\r\n"
                         + "ETag: \"1\"\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
                 client.getOutputStream().write(reply.getBytes(StandardCharsets.ISO_8859_1));

@@ -69,7 +69,7 @@ public final class CommandModelGenerator {
     /** @param arguments the directory for the source of {@link GeneratedCommandModel#TABLES} */
     public static void main(String[] arguments) throws IOException {
         Map<String, String> tables = new TreeMap<>();
-        CommandSpec root = CommandTree.whole(Map.of(), Console.system()).getCommandSpec();
+        CommandSpec root = CommandTree.buildAll(Map.of(), Console.system()).getCommandSpec();
         tables.put("", of(root));
         collect(root, "", tables);
         StringBuilder cases = new StringBuilder();

@@ -177,21 +177,21 @@ final class CommandTree {
     }
 
     /** Every command, for the manual and for suggestions. */
-    public static CommandLine whole(Map<String, String> environment, Console console) {
+    public static CommandLine buildAll(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
-        for (CommandCategory group : groups()) {
-            for (CommandEntry entry : group.entries()) {
+        for (CommandCategory commandCategory : groups()) {
+            for (CommandEntry entry : commandCategory.entries()) {
                 line.addSubcommand(entry.name(), entry.command());
             }
         }
-        return configured(line);
+        return configureHelpAndParser(line);
     }
 
     /** The program's own options, and of each command only its name and what it is for. */
-    private static CommandLine outline(Map<String, String> environment, Console console) {
+    private static CommandLine buildOutline(Map<String, String> environment, Console console) {
         CommandLine line = root(environment, console);
-        for (CommandCategory group : groups()) {
-            for (CommandEntry entry : group.entries()) {
+        for (CommandCategory commandCategory : groups()) {
+            for (CommandEntry entry : commandCategory.entries()) {
                 CommandSpec command = CommandSpec.create();
                 command.usageMessage()
                         .description(
@@ -199,31 +199,32 @@ final class CommandTree {
                 line.addSubcommand(entry.name(), command);
             }
         }
-        return configured(line);
+        return configureHelpAndParser(line);
     }
 
     /** What is needed to run {@code arguments}: without help, only the way to their command, and no annotation is read. */
-    static CommandLine toRun(List<String> arguments, Map<String, String> environment, Console console) {
-        List<String> words = wantsHelp(arguments) ? List.of() : words(arguments);
-        for (int depth = 1; depth <= Math.min(words.size(), DEPTH_MAX); depth++) {
-            List<String> way = words.subList(0, depth);
+    static CommandLine forExecution(List<String> arguments, Map<String, String> environment, Console console) {
+        List<String> positionals = wantsHelp(arguments) ? List.of() : positionals(arguments);
+        for (int depth = 1; depth <= Math.min(positionals.size(), DEPTH_MAX); depth++) {
+            List<String> commandPath = positionals.subList(0, depth);
             // The words of a table are joined by blanks, and none is the program itself.
-            if (way.get(depth - 1).isEmpty() || way.get(depth - 1).contains(" ")) {
+            if (commandPath.get(depth - 1).isEmpty()
+                    || commandPath.get(depth - 1).contains(" ")) {
                 break;
             }
-            Optional<GeneratedCommandModel> command = GeneratedCommandModel.of(String.join(" ", way));
+            Optional<GeneratedCommandModel> command = GeneratedCommandModel.of(String.join(" ", commandPath));
             if (command.isPresent()) {
                 RootCommand program = new RootCommand(REGISTRY, environment, console);
                 CommandLine root = new CommandLine(
                         GeneratedCommandModel.of("").orElseThrow().build(program));
                 CommandLine parent = root;
-                for (String group : way.subList(0, depth - 1)) {
+                for (String group : commandPath.subList(0, depth - 1)) {
                     CommandLine line = new CommandLine(CommandSpec.create().interpolateVariables(false));
                     parent.addSubcommand(group, line);
                     parent = line;
                 }
-                parent.addSubcommand(way.get(depth - 1), command.get().build());
-                return parsing(root);
+                parent.addSubcommand(commandPath.get(depth - 1), command.get().build());
+                return configureParser(root);
             }
         }
         return forArguments(arguments, environment, console);
@@ -231,38 +232,39 @@ final class CommandTree {
 
     /** As much of the tree as {@code arguments} need, with all that its annotations say. */
     public static CommandLine forArguments(List<String> arguments, Map<String, String> environment, Console console) {
-        List<String> words = words(arguments);
-        if (words.isEmpty()) {
-            return outline(environment, console);
+        List<String> positionals = positionals(arguments);
+        if (positionals.isEmpty()) {
+            return buildOutline(environment, console);
         }
-        Optional<CommandEntry> called = entry(words.get(0));
+        Optional<CommandEntry> called = entry(positionals.get(0));
         if (called.isEmpty()) {
-            return whole(environment, console);
+            return buildAll(environment, console);
         }
         boolean wantsHelp = wantsHelp(arguments);
         Class<?> command = called.get().command();
-        Optional<Class<?>> member = words.size() < 2 || wantsHelp ? Optional.empty() : member(command, words.get(1));
+        Optional<Class<?>> subcommand =
+                positionals.size() < 2 || wantsHelp ? Optional.empty() : subcommand(command, positionals.get(1));
         CommandLine line = root(environment, console);
-        if (member.isPresent()) {
+        if (subcommand.isPresent()) {
             CommandLine group = new CommandLine(CommandSpec.create());
-            group.addSubcommand(words.get(1), member.get());
+            group.addSubcommand(positionals.get(1), subcommand.get());
             line.addSubcommand(called.get().name(), group);
         } else {
             line.addSubcommand(called.get().name(), command);
         }
-        return wantsHelp ? configured(line) : parsing(line);
+        return wantsHelp ? configureHelpAndParser(line) : configureParser(line);
     }
 
     private static CommandLine root(Map<String, String> environment, Console console) {
         return new CommandLine(new RootCommand(REGISTRY, environment, console));
     }
 
-    private static CommandLine configured(CommandLine line) {
+    private static CommandLine configureHelpAndParser(CommandLine line) {
         HelpLayout.apply(line);
-        return parsing(line);
+        return configureParser(line);
     }
 
-    private static CommandLine parsing(CommandLine line) {
+    private static CommandLine configureParser(CommandLine line) {
         line.registerConverter(Path.class, TildeExpander::of);
         line.registerConverter(OutputFormat.class, new EnumConverter<>(OutputFormat.class));
         line.registerConverter(CompletionScript.class, new EnumConverter<>(CompletionScript.class));
@@ -279,22 +281,22 @@ final class CommandTree {
     }
 
     /** The arguments that are neither options nor values of common options: the first ones name the command. */
-    private static List<String> words(List<String> arguments) {
-        List<String> words = new ArrayList<>();
+    private static List<String> positionals(List<String> arguments) {
+        List<String> positionals = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
             if (GlobalOptions.NAMES_WITH_VALUE.contains(argument)) {
                 i++;
             } else if (!argument.startsWith("-")) {
-                words.add(argument);
+                positionals.add(argument);
             }
         }
-        return words;
+        return positionals;
     }
 
     private static Optional<CommandEntry> entry(String name) {
-        for (CommandCategory group : groups()) {
-            for (CommandEntry entry : group.entries()) {
+        for (CommandCategory commandCategory : groups()) {
+            for (CommandEntry entry : commandCategory.entries()) {
                 if (entry.name().equals(name)) {
                     return Optional.of(entry);
                 }
@@ -304,11 +306,11 @@ final class CommandTree {
     }
 
     /** One of the commands that a command groups. */
-    private static Optional<Class<?>> member(Class<?> group, String name) {
+    private static Optional<Class<?>> subcommand(Class<?> group, String name) {
         if (GroupCommand.class.isAssignableFrom(group)) {
-            for (Class<?> member : group.getAnnotation(Command.class).subcommands()) {
-                if (member.getAnnotation(Command.class).name().equals(name)) {
-                    return Optional.of(member);
+            for (Class<?> subcommand : group.getAnnotation(Command.class).subcommands()) {
+                if (subcommand.getAnnotation(Command.class).name().equals(name)) {
+                    return Optional.of(subcommand);
                 }
             }
         }

@@ -21,7 +21,7 @@ final class CompletionCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        invocation.output().raw(shell.text().getBytes(StandardCharsets.UTF_8));
+        invocation.output().writeRaw(shell.text().getBytes(StandardCharsets.UTF_8));
         return ExitCode.OK;
     }
 }

@@ -44,12 +44,12 @@ final class HelpCommand extends CtlCommand {
                         .collect(Collectors.joining());
             default -> usage(words);
         };
-        invocation.output().raw(text.getBytes(StandardCharsets.UTF_8));
+        invocation.output().writeRaw(text.getBytes(StandardCharsets.UTF_8));
         return ExitCode.OK;
     }
 
     private static String usage(List<String> words) {
-        CommandLine command = CommandTree.whole(Map.of(), Console.system());
+        CommandLine command = CommandTree.buildAll(Map.of(), Console.system());
         for (String word : words) {
             CommandLine subcommand = command.getSubcommands().get(word);
             if (subcommand == null) {
@@ -68,7 +68,7 @@ final class HelpCommand extends CtlCommand {
         @Override
         public Iterator<String> iterator() {
             Stream<String> commands = CommandTree.groups().stream()
-                    .flatMap(group -> group.entries().stream())
+                    .flatMap(commandCategory -> commandCategory.entries().stream())
                     .map(CommandEntry::name);
             return Stream.concat(Stream.of(EXIT_CODES, ENVIRONMENT), commands).iterator();
         }

@@ -66,9 +66,9 @@ final class HelpLayout {
 
     private static String commandGroups(Help help) {
         StringBuilder text = new StringBuilder();
-        for (CommandCategory group : CommandTree.groups()) {
-            text.append('\n').append(group.heading()).append(":\n");
-            for (CommandEntry entry : group.entries()) {
+        for (CommandCategory commandCategory : CommandTree.groups()) {
+            text.append('\n').append(commandCategory.heading()).append(":\n");
+            for (CommandEntry entry : commandCategory.entries()) {
                 CommandSpec command =
                         help.commandSpec().subcommands().get(entry.name()).getCommandSpec();
                 String[] description = command.usageMessage().description();

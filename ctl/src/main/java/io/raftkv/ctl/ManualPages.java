@@ -26,7 +26,7 @@ final class ManualPages {
 
     static void write(Path target) throws IOException {
         Files.createDirectories(target);
-        write(CommandTree.whole(Map.of(), Console.system()).getCommandSpec(), target);
+        write(CommandTree.buildAll(Map.of(), Console.system()).getCommandSpec(), target);
     }
 
     private static void write(CommandSpec command, Path target) throws IOException {
@@ -119,8 +119,8 @@ final class ManualPages {
         private final StringBuilder text = new StringBuilder();
 
         void title(String name, String source) {
-            text.append(".TH \"").append(escaped(name.toUpperCase(java.util.Locale.ROOT)));
-            text.append("\" 1 \"\" \"").append(escaped(source)).append("\" \"RaftKV\"\n.nh\n.ad l\n");
+            text.append(".TH \"").append(escape(name.toUpperCase(java.util.Locale.ROOT)));
+            text.append("\" 1 \"\" \"").append(escape(source)).append("\" \"RaftKV\"\n.nh\n.ad l\n");
         }
 
         Roff section(String heading) {
@@ -128,24 +128,24 @@ final class ManualPages {
             return this;
         }
 
-        Roff bold(String words) {
-            text.append(".B ").append(escaped(words)).append('\n');
+        Roff bold(String content) {
+            text.append(".B ").append(escape(content)).append('\n');
             return this;
         }
 
-        Roff line(String words) {
-            text.append(escaped(words)).append('\n');
+        Roff line(String content) {
+            text.append(escape(content)).append('\n');
             return this;
         }
 
-        void paragraph(String words) {
+        void paragraph(String content) {
             text.append(".PP\n");
-            line(words);
+            line(content);
         }
 
-        void item(String term, String words) {
-            text.append(".TP\n.B ").append(escaped(term)).append('\n');
-            line(words);
+        void item(String term, String content) {
+            text.append(".TP\n.B ").append(escape(term)).append('\n');
+            line(content);
         }
 
         void verbatim(List<String> lines) {
@@ -159,8 +159,8 @@ final class ManualPages {
         }
 
         /** A hyphen is typed, so it must stay one; a line that began with a dot or an apostrophe would be a request. */
-        private static String escaped(String words) {
-            String plain = words.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
+        private static String escape(String content) {
+            String plain = content.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
             return plain.startsWith(".") || plain.startsWith("'") ? "\\&" + plain : plain;
         }
     }

@@ -45,14 +45,14 @@ public final class RaftkvCtl {
         this.environment = environment;
         boolean dumb = "dumb".equals(environment.get("TERM"));
         this.console = dumb ? console.onDumbTerminal() : console;
-        boolean colours = console.errTerminal()
+        boolean useColor = console.errTerminal()
                 && !dumb
                 && environment.getOrDefault("NO_COLOR", "").isEmpty()
                 && !arguments.contains("--no-color");
         this.errors = new ErrorPrinter(
                 console.err(),
-                colours ? Palette.COLOURS : Palette.NONE,
-                wantsStructure(arguments, environment),
+                useColor ? Palette.COLORS : Palette.NONE,
+                wantsStructuredOutput(arguments, environment),
                 arguments.contains("--quiet") || arguments.contains("-q"));
     }
 
@@ -63,13 +63,13 @@ public final class RaftkvCtl {
         }
         int status = run(List.of(arguments), System.getenv(), Console.system());
         // Since Java 21, System.exit first searches all jars for a logger. The last thread ends the process without it.
-        if (status != ExitCode.OK.value() || isKeptAlive()) {
+        if (status != ExitCode.OK.value() || hasNonDaemonThreads()) {
             System.exit(status);
         }
     }
 
     /** Whether another thread might keep the process from ending. */
-    private static boolean isKeptAlive() {
+    private static boolean hasNonDaemonThreads() {
         Thread[] threads = new Thread[Thread.activeCount() + 1];
         int count = Thread.enumerate(threads);
         for (int i = 0; i < count; i++) {
@@ -91,42 +91,42 @@ public final class RaftkvCtl {
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompletion.WORD)) {
+        if (!arguments.isEmpty() && arguments.get(0).equals(ShellCompletion.COMMAND_NAME)) {
             List<String> words = ShellCompletion.words(arguments);
             ShellCompletion.candidates(words, environment, console).forEach(console.out()::println);
             console.out().flush();
             return ExitCode.OK.value();
         }
-        if (arguments.size() == 2 && arguments.get(0).equals(CliTrainingRun.WORD)) {
+        if (arguments.size() == 2 && arguments.get(0).equals(CliTrainingRun.COMMAND_NAME)) {
             return CliTrainingRun.run(Path.of(arguments.get(1)), console);
         }
-        RaftkvCtl program = new RaftkvCtl(ChildCommand.before(arguments), environment, console);
+        RaftkvCtl program = new RaftkvCtl(ChildCommand.beforeDelimiter(arguments), environment, console);
         try {
             int status = program.execute(arguments);
             console.out().flush();
             return status;
         } catch (StdoutWriteException lost) {
-            return program.failure(lost);
+            return program.reportFailure(lost);
         }
     }
 
     private int execute(List<String> arguments) {
-        Optional<String> unreadable = InvalidUtf8.describe(arguments);
+        Optional<String> unreadable = InvalidUtf8.checkArguments(arguments);
         if (unreadable.isPresent()) {
-            return failure(new CtlException(
+            return reportFailure(new CtlException(
                     ExitCode.USAGE,
                     unreadable.get(),
                     "use a UTF-8 terminal, or pass a binary key with --key-base64 and a binary value with --file"));
         }
-        CommandLine line = CommandTree.toRun(arguments, environment, console);
+        CommandLine line = CommandTree.forExecution(arguments, environment, console);
         line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
-        ExceptionHandler problems = new ExceptionHandler(this);
-        line.setParameterExceptionHandler(problems);
-        line.setExecutionExceptionHandler(problems);
+        ExceptionHandler exceptionHandler = new ExceptionHandler(this);
+        line.setParameterExceptionHandler(exceptionHandler);
+        line.setExecutionExceptionHandler(exceptionHandler);
         int value = line.execute(arguments.toArray(new String[0]));
-        ((RootCommand) line.getCommandSpec().userObject()).ended(value);
-        HomeOwnershipRestorer.settle(environment);
+        ((RootCommand) line.getCommandSpec().userObject()).recordExit(value);
+        HomeOwnershipRestorer.restore(environment);
         return value;
     }
 
@@ -135,16 +135,16 @@ public final class RaftkvCtl {
             implements IParameterExceptionHandler, IExecutionExceptionHandler {
         @Override
         public int handleParseException(ParameterException problem, String[] arguments) {
-            return program.usageError(problem).value();
+            return program.reportUsageError(problem).value();
         }
 
         @Override
         public int handleExecutionException(Exception problem, CommandLine command, ParseResult parsed) {
-            return program.failure(problem);
+            return program.reportFailure(problem);
         }
     }
 
-    private ExitCode usageError(ParameterException problem) {
+    private ExitCode reportUsageError(ParameterException problem) {
         CommandLine command = problem.getCommandLine();
         String remedy = command.getCommandSpec().qualifiedName() + " --help";
         String message = problem.getMessage();
@@ -167,19 +167,19 @@ public final class RaftkvCtl {
                 + unmatched.getUnmatched().get(0) + "'";
     }
 
-    private int failure(Exception problem) {
+    private int reportFailure(Exception problem) {
         if (problem instanceof CtlException known) {
             errors.print(known.exitStatus(), known.code(), known.getMessage(), known.remedy());
             return known.exitStatus();
         }
         if (problem instanceof StdoutWriteException lost) {
-            if (!lost.isReaderGone()) {
+            if (!lost.isBrokenPipe()) {
                 errors.print(ExitCode.FAILURE.value(), "IO", lost.getMessage(), Optional.empty());
             }
             return ExitCode.FAILURE.value();
         }
         if (problem instanceof UncheckedIOException unchecked) {
-            return failure(unchecked.getCause());
+            return reportFailure(unchecked.getCause());
         }
         if (problem instanceof IOException io) {
             ExitCode code = CtlException.exitCodeOf(io);
@@ -210,7 +210,7 @@ public final class RaftkvCtl {
     }
 
     /** Known before anything is parsed, because parsing itself may fail. */
-    private static boolean wantsStructure(List<String> arguments, Map<String, String> environment) {
+    private static boolean wantsStructuredOutput(List<String> arguments, Map<String, String> environment) {
         String format = environment.getOrDefault("RAFTKVCTL_OUTPUT", "");
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
@@ -244,7 +244,7 @@ public final class RaftkvCtl {
 
         void print(int exitStatus, String code, String message, Optional<String> remedy) {
             if (structured) {
-                err.println(TerminalEscaper.ofMessage(json(exitStatus, code, message, remedy)));
+                err.println(TerminalEscaper.escapeMessage(json(exitStatus, code, message, remedy)));
                 return;
             }
             if (quiet) {
@@ -257,7 +257,7 @@ public final class RaftkvCtl {
         }
 
         private void print(String label, String text) {
-            err.println(label + " " + TerminalEscaper.ofMessage(text));
+            err.println(label + " " + TerminalEscaper.escapeMessage(text));
         }
 
         private static String json(int exitStatus, String code, String message, Optional<String> remedy) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** What could stand at the end of a half-typed command line. Reads context files, asks no agent. */
 final class ShellCompletion {
     /** The hidden word that the shells' scripts call. */
-    public static final String WORD = "__complete";
+    public static final String COMMAND_NAME = "__complete";
 
     private ShellCompletion() {}
 
@@ -24,10 +24,10 @@ final class ShellCompletion {
                 CommandTree.forArguments(before, environment, console).getCommandSpec();
         String typed = words.get(words.size() - 1);
         String[] arguments = words.toArray(new String[0]);
-        List<CharSequence> endings = new ArrayList<>();
-        AutoComplete.complete(spec, arguments, words.size() - 1, typed.length(), typed.length(), endings);
-        return endings.stream()
-                .map(ending -> typed + ending)
+        List<CharSequence> suffixes = new ArrayList<>();
+        AutoComplete.complete(spec, arguments, words.size() - 1, typed.length(), typed.length(), suffixes);
+        return suffixes.stream()
+                .map(suffix -> typed + suffix)
                 .filter(word -> typed.startsWith("-") || !word.startsWith("-"))
                 .filter(word -> !isShortOption(word))
                 .distinct()

@@ -43,8 +43,8 @@ final class VersionCommand extends CtlCommand {
         }
         invocation.print(report);
         servers.stream().filter(each -> each.server() == null).forEach(each -> invocation.warn(each.error()));
-        boolean none = !clientOnly && servers.stream().allMatch(each -> each.server() == null);
-        return none ? ExitCode.FAILURE : ExitCode.OK;
+        boolean allUnreachable = !clientOnly && servers.stream().allMatch(each -> each.server() == null);
+        return allUnreachable ? ExitCode.FAILURE : ExitCode.OK;
     }
 
     private static Table table(List<Server> servers) {

@@ -83,7 +83,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void shouldUseNoHttpClientThatRepeatsRequestsByItself() {
+    void shouldNotUseHttpClientsThatRetryAutomatically() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -92,13 +92,13 @@ final class ArchitectureTest {
     }
 
     @Test
-    void shouldHaveNoCirclesBetweenPackages() {
+    void shouldHaveNoPackageCycles() {
         slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     /** Nobody could resume or roll back an operation of a kind that is not in the registry. */
     @Test
-    void shouldKnowEveryKindOfOperation() {
+    void shouldRegisterEveryOperationKind() {
         List<JavaClass> registered = CLASSES.get(CommandTree.class).getConstructorCallsFromSelf().stream()
                 .map(JavaConstructorCall::getTargetOwner)
                 .toList();
@@ -111,7 +111,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void shouldEndTheProcessInOnePlaceOnly() {
+    void shouldCallSystemExitOnlyFromMainClass() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("io.raftkv.ctl.RaftkvCtl")

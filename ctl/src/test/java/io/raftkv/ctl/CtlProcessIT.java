@@ -37,7 +37,7 @@ final class CtlProcessIT {
     }
 
     @Test
-    void shouldEndWithOneHundredThirtyWhenControlCIsPressed() throws Exception {
+    void shouldExit130OnSigint() throws Exception {
         cluster.node(1).degrade("for ever");
         Process process = start(PROGRAM + " wait --for=healthy --timeout 10m");
         awaitRequests(3);
@@ -49,7 +49,7 @@ final class CtlProcessIT {
     }
 
     @Test
-    void shouldLeaveNoHalfOfAFileWhenControlCIsPressedInAnExport() throws Exception {
+    void shouldLeaveNoPartialFileWhenExportIsInterrupted() throws Exception {
         fill(20_000);
         Process process = start(PROGRAM + " kv export out.ndjson --prefix k");
         awaitRequests(3);
@@ -63,7 +63,7 @@ final class CtlProcessIT {
     }
 
     @Test
-    void shouldEndSilentlyWhenItsReaderHasSeenEnough() throws Exception {
+    void shouldExitSilentlyOnBrokenPipe() throws Exception {
         fill(20_000);
         for (String command : new String[] {"kv list", "kv export", "kv list -o json"}) {
             Process process = start("set -o pipefail; " + PROGRAM + " " + command + " | head -1");
@@ -102,7 +102,7 @@ final class CtlProcessIT {
 
     /** ssh forwards the name of the caller's locale to machines that do not have it. */
     @Test
-    void shouldTakeKeysAsTheyAreInEveryLocale() throws Exception {
+    void shouldPreserveUtf8KeysInEveryLocale() throws Exception {
         Process process = start("export LC_ALL=xx_XX.UTF-8; " + PROGRAM + " kv put $'\\303\\244' $'\\303\\266'; "
                 + PROGRAM + " kv put $'\\344' 1");
 

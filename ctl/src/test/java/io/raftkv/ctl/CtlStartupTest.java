@@ -56,14 +56,14 @@ final class CtlStartupTest {
     /** Annotations alone have the texts for help. */
     @Test
     void shouldRunACommandWithoutReadingItsAnnotations() {
-        CommandLine line = CommandTree.toRun(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
+        CommandLine line = CommandTree.forExecution(List.of("-q", "kv", "get", "key"), Map.of(), Console.system());
 
         CommandLine get = line.getSubcommands().get("kv").getSubcommands().get("get");
         assertThat(get.getCommandSpec().findOption("--stale").description()).isEmpty();
     }
 
     @Test
-    void shouldMakeNoTableThatLosesSomethingOfACommand() {
+    void shouldRejectCommandThatModelTableCannotRepresent() {
         assertThatThrownBy(() -> CommandModelGenerator.of(CommandSpec.forAnnotatedObject(new Unusual())))
                 .hasMessageContaining("--fast negatable true");
     }
@@ -76,15 +76,15 @@ final class CtlStartupTest {
 
     /** A command that fails early would leave its classes out of the archive, and nobody would notice. */
     @Test
-    void shouldRehearseEveryCommandToItsEnd() {
-        CtlRun run = CtlRun.with(home).run(CliTrainingRun.WORD, home.toString());
+    void shouldCompleteTrainingRunOfEveryCommand() {
+        CtlRun run = CtlRun.with(home).run(CliTrainingRun.COMMAND_NAME, home.toString());
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
     }
 
     /** Java reads each such character as U+FFFD, so several keys would become one. */
     @Test
-    void shouldRefuseWhatIsNotUtf8AndStillReachKeysThatWereWrittenSo() throws Exception {
+    void shouldRejectInvalidUtf8ButKeepExistingKeysAccessible() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             cluster.put(Bytes.utf8("\uFFFD"), new byte[] {'1'});
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
@@ -104,7 +104,7 @@ final class CtlStartupTest {
     }
 
     @Test
-    void shouldNotLetAProgramLookForAFileWhoseNameWasLost() {
+    void shouldRejectHostCommandWithInvalidUtf8Path() {
         assertThatThrownBy(() -> HostCommand.of("rm", "/data/\uFFFD"))
                 .isInstanceOf(CtlException.class)
                 .hasMessageContaining("not valid UTF-8");

@@ -24,7 +24,7 @@ final class DocumentedCommandsTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final String PROGRAM = "raftkvctl ";
     /** Slow to build, and Picocli resets its values for each command line. */
-    private static final CommandLine WHOLE = CommandTree.whole(Map.of(), Console.system());
+    private static final CommandLine WHOLE = CommandTree.buildAll(Map.of(), Console.system());
     /** Within one string literal. */
     private static final Pattern NAMED_IN_A_MESSAGE = Pattern.compile("\"[^\"\\n]*raftkvctl ([a-z]+)[^\"\\n]*\"");
 
@@ -43,7 +43,7 @@ final class DocumentedCommandsTest {
 
     @ParameterizedTest
     @MethodSource("writtenCommands")
-    void shouldUnderstandEveryCommandOfThePages(WrittenCommand command) {
+    void shouldParseEveryDocumentedCommand(WrittenCommand command) {
 
         CommandLine.ParseResult result = WHOLE.parseArgs(command.arguments().toArray(String[]::new));
 
@@ -53,7 +53,7 @@ final class DocumentedCommandsTest {
         assertThat(result.commandSpec().userObject())
                 .as("%s does something", command)
                 .isInstanceOf(LeafCommand.class);
-        CommandLine prepared = CommandTree.toRun(command.arguments(), Map.of(), Console.system());
+        CommandLine prepared = CommandTree.forExecution(command.arguments(), Map.of(), Console.system());
         assertThat(values(prepared.parseArgs(command.arguments().toArray(String[]::new))))
                 .as("%s means the same to the model that the build has prepared", command)
                 .isEqualTo(values(WHOLE.getParseResult()));
@@ -75,7 +75,7 @@ final class DocumentedCommandsTest {
 
     /** A remedy that names a command which does not exist is worst of all. */
     @Test
-    void shouldHaveEveryCommandThatAMessageNames() throws IOException {
+    void shouldMentionOnlyExistingCommandsInMessages() throws IOException {
         Set<String> commands = WHOLE.getSubcommands().keySet();
         List<String> unknown = new ArrayList<>();
         int named = 0;

@@ -23,7 +23,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 final class HelpTest {
-    private static final CommandLine ROOT = CommandTree.whole(Map.of(), Console.system());
+    private static final CommandLine ROOT = CommandTree.buildAll(Map.of(), Console.system());
 
     /** Matches the arguments of one call, up to a pipe, a redirection or the end of a substitution. */
     private static final Pattern CALL = Pattern.compile("raftkvctl ((?:'[^']*'|\"[^\"]*\"|[^'\"|<>;&)])+)");
@@ -116,14 +116,14 @@ final class HelpTest {
         "access close,access enable",
         "access open,access disable"
     })
-    void shouldRunTheSameCommandUnderItsOtherName(String other, String original) {
+    void shouldResolveAliasToSameCommand(String other, String original) {
         assertThat(parse(other).userObject())
                 .isInstanceOf(parse(original).userObject().getClass());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"access --help", "access", "__complete -- access "})
-    void shouldHideEarlierSpellings(String typed) {
+    void shouldHideLegacyCommandNames(String typed) {
         CtlRun run = run(typed);
 
         assertThat(run.out() + run.err()).contains("enable").doesNotContain("close");

@@ -99,7 +99,7 @@ final class JdkCompatibilityIT {
 
     @ParameterizedTest
     @MethodSource("javas")
-    void shouldSayNothingThatIsNotItsOwn(Path found) throws Exception {
+    void shouldPrintNoJvmMessages(Path found) throws Exception {
         java = found;
         requireQuietStart();
         Files.writeString(ctlArchive(), "made by another Java");
@@ -124,7 +124,7 @@ final class JdkCompatibilityIT {
 
     /** With the newest Java, which has an ahead-of-time cache from version 25 on. */
     @Test
-    void shouldUseItsArchiveOnlyWhereItFits() throws Exception {
+    void shouldUseCdsArchiveOnlyWhenCompatible() throws Exception {
         java = javas().stream()
                 .max(Comparator.comparing(JdkCompatibilityIT::version))
                 .orElseThrow();
@@ -158,7 +158,7 @@ final class JdkCompatibilityIT {
 
     /** The rehearsal must reach a hand-over in a closed cluster. */
     @Test
-    void shouldPrepareTheStartOfAnAgent() throws Exception {
+    void shouldBuildClassArchiveForAgentStartup() throws Exception {
         java = javas().stream()
                 .max(Comparator.comparing(JdkCompatibilityIT::version))
                 .orElseThrow();

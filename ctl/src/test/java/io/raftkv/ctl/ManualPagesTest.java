@@ -35,7 +35,7 @@ final class ManualPagesTest {
 
     /** A line of text that begins with a dot would be taken for a request, and vanish. */
     @Test
-    void shouldHoldNoRequestButItsOwn() throws IOException {
+    void shouldContainOnlyIntendedRoffRequests() throws IOException {
         ManualPages.write(directory);
 
         try (Stream<Path> pages = Files.list(directory)) {

@@ -42,7 +42,7 @@ final class ShellCompletionIT {
 
     /** The program would take longer than anybody waits for a TAB. */
     @Test
-    void shouldAskTheProgramOnceForOnePlace() throws Exception {
+    void shouldCacheCompletionsPerPosition() throws Exception {
         String twice =
                 "source \"$1\"; COMP_WORDS=(raftkvctl s); COMP_CWORD=1; _raftkvctl; PATH=/none; COMP_WORDS=(raftkvctl sta);"
                         + " _raftkvctl; printf '%s\\n' \"${COMPREPLY[@]}\"";

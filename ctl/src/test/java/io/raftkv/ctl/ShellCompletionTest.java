@@ -17,14 +17,14 @@ final class ShellCompletionTest {
 
     @ParameterizedTest
     @EnumSource(CompletionScript.class)
-    void shouldShipWhatTheGeneratorPrints(CompletionScript script) {
+    void shouldShipScriptsThatMatchGeneratorOutput(CompletionScript script) {
         String printed = CtlRun.with(home).run("completion", script.toString()).out();
 
         assertThat(SHIPPED.resolve(script.fileName())).hasContent(printed);
     }
 
     @Test
-    void shouldCompleteCommandsByWhatIsTyped() {
+    void shouldCompleteCommandsByPrefix() {
         assertThat(complete("")).contains("backup", "status", "kv").noneMatch(word -> word.startsWith("-"));
         assertThat(complete("sta")).containsExactly("status");
         assertThat(complete("kv", "ex")).containsExactly("export");

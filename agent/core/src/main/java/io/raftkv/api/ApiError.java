@@ -10,5 +10,5 @@ package io.raftkv.api;
  */
 public record ApiError(String error, String code, String requestId, Long revision) {
     /** The answer of a port that wants TLS to a request without. */
-    public static final String SPEAKS_HTTPS = "this port speaks https: call it with https:// in place of http://";
+    public static final String HTTPS_REQUIRED = "this port speaks https: call it with https:// in place of http://";
 }

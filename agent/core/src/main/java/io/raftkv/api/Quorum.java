@@ -18,29 +18,30 @@ public record Quorum(int voters) {
     }
 
     /** How many may fail when all of them count. */
-    public int tolerates() {
+    public int faultTolerance() {
         return Math.max(0, spare(voters));
     }
 
     /** How many of those who count may fail; negative when as many are missing already. */
-    public int spare(long counting) {
-        return (int) counting - majority();
+    public int spare(long available) {
+        return (int) available - majority();
     }
 
     /** Whether those who count can decide without anybody else. */
-    public boolean isReachedBy(long counting) {
-        return spare(counting) >= 0;
+    public boolean isReachedBy(long available) {
+        return spare(available) >= 0;
     }
 
     /** What is wrong with an even number of voters, and what to do; empty for an odd one. */
-    public Optional<String> evenWarning() {
+    public Optional<String> evenCountWarning() {
         if (voters == 0 || voters % 2 == 1) {
             return Optional.empty();
         }
         return Optional.of(
                 voters == 2
                         ? "2 voters tolerate no failure: quorum requires both; add a third"
-                        : voters + " voters tolerate " + tolerates() + (tolerates() == 1 ? " failure" : " failures")
-                                + ", no more than " + (voters - 1) + " would: add or remove one");
+                        : voters + " voters tolerate " + faultTolerance()
+                                + (faultTolerance() == 1 ? " failure" : " failures") + ", no more than " + (voters - 1)
+                                + " would: add or remove one");
     }
 }

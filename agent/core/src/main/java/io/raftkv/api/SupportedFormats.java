@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public record SupportedFormats(Map<String, Integer> newest, Map<String, Integer> oldest) {
     /** The versions of what version 1.0.0 reads, which announces nothing. */
-    public static final int FIRST = 1;
+    public static final int INITIAL_VERSION = 1;
 
     public static final SupportedFormats NOT_ANNOUNCED = new SupportedFormats(Map.of(), Map.of());
 
@@ -20,10 +20,10 @@ public record SupportedFormats(Map<String, Integer> newest, Map<String, Integer>
     }
 
     public int newest(String format) {
-        return newest.getOrDefault(format, FIRST);
+        return newest.getOrDefault(format, INITIAL_VERSION);
     }
 
     public int oldest(String format) {
-        return oldest.getOrDefault(format, FIRST);
+        return oldest.getOrDefault(format, INITIAL_VERSION);
     }
 }

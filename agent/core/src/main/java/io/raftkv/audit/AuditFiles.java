@@ -34,18 +34,21 @@ public final class AuditFiles {
 
     private final Path directory;
     private final long sizeBytesMax;
-    private final int keep;
+    private final int maxFiles;
 
     /**
      * @param sizeBytesMax if a line would make the file larger than this, the file is rotated first
-     * @param keep how many files there are at most, the current one included
+     * @param maxFiles how many files there are at most, the current one included
      */
-    public AuditFiles(Path directory, long sizeBytesMax, int keep) {
+    public AuditFiles(Path directory, long sizeBytesMax, int maxFiles) {
         Check.argument(
-                sizeBytesMax > 0 && keep > 0, "invalid audit log limits: %s bytes, %s files", sizeBytesMax, keep);
+                sizeBytesMax > 0 && maxFiles > 0,
+                "invalid audit log limits: %s bytes, %s files",
+                sizeBytesMax,
+                maxFiles);
         this.directory = directory;
         this.sizeBytesMax = sizeBytesMax;
-        this.keep = keep;
+        this.maxFiles = maxFiles;
     }
 
     public Path directory() {
@@ -53,7 +56,7 @@ public final class AuditFiles {
     }
 
     /**
-     * Appends one line. When this returns, the line survives the end of the process; after {@link #force} also a power
+     * Appends one line. When this returns, the line survives the end of the process; after {@link #sync} also a power
      * cut.
      *
      * @param line without its end
@@ -67,14 +70,14 @@ public final class AuditFiles {
             rotate(bytes.length);
         }
         // Another writer may have died in the middle of its line. This line must not be appended to that one.
-        boolean torn = endsTorn(current());
-        ByteBuffer whole = ByteBuffer.wrap(torn ? ("\n" + line + "\n").getBytes(StandardCharsets.UTF_8) : bytes);
-        int length = whole.remaining();
+        boolean torn = endsWithPartialLine(current());
+        ByteBuffer buffer = ByteBuffer.wrap(torn ? ("\n" + line + "\n").getBytes(StandardCharsets.UTF_8) : bytes);
+        int length = buffer.remaining();
         try (FileChannel file = FileChannel.open(
                 current(),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS),
                 FILE_MODE)) {
-            int written = file.write(whole);
+            int written = file.write(buffer);
             if (written < length) {
                 throw new IOException(current() + ": only " + written + " of " + length + " bytes were written");
             }
@@ -82,7 +85,7 @@ public final class AuditFiles {
     }
 
     /** Forces what was appended to the current file. @throws IOException if that failed; it is not tried again */
-    public void force() throws IOException {
+    public void sync() throws IOException {
         try (FileChannel file = FileChannel.open(current(), StandardOpenOption.WRITE)) {
             file.force(true);
         } catch (NoSuchFileException nothingAppended) {
@@ -105,7 +108,7 @@ public final class AuditFiles {
         }
     }
 
-    private static boolean endsTorn(Path file) throws IOException {
+    private static boolean endsWithPartialLine(Path file) throws IOException {
         try (FileChannel end = FileChannel.open(file, StandardOpenOption.READ)) {
             long size = end.size();
             ByteBuffer last = ByteBuffer.allocate(1);
@@ -123,31 +126,31 @@ public final class AuditFiles {
                         FILE_MODE);
                 FileLock lock = channel.tryLock()) {
             if (lock != null && sizeOf(current()) + neededBytes > sizeBytesMax) {
-                force();
+                sync();
                 shift();
             }
-        } catch (OverlappingFileLockException anotherThreadIsAtIt) {
+        } catch (OverlappingFileLockException lockedByAnotherThread) {
             return;
         }
     }
 
     private void shift() throws IOException {
-        for (int number : olderNumbers()) {
-            if (number >= keep - 1) {
-                Files.deleteIfExists(older(number));
+        for (int number : rotatedFileNumbers()) {
+            if (number >= maxFiles - 1) {
+                Files.deleteIfExists(rotatedFile(number));
             }
         }
-        if (keep == 1) {
+        if (maxFiles == 1) {
             Files.deleteIfExists(current());
             return;
         }
-        for (int number = keep - 2; number >= 1; number--) {
-            if (Files.exists(older(number))) {
-                Files.move(older(number), older(number + 1), StandardCopyOption.ATOMIC_MOVE);
+        for (int number = maxFiles - 2; number >= 1; number--) {
+            if (Files.exists(rotatedFile(number))) {
+                Files.move(rotatedFile(number), rotatedFile(number + 1), StandardCopyOption.ATOMIC_MOVE);
             }
         }
         if (Files.exists(current())) {
-            Files.move(current(), older(1), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(current(), rotatedFile(1), StandardCopyOption.ATOMIC_MOVE);
         }
         syncDirectory();
     }
@@ -162,11 +165,11 @@ public final class AuditFiles {
         return directory.resolve(NAME);
     }
 
-    private Path older(int number) {
+    private Path rotatedFile(int number) {
         return directory.resolve(NAME + "." + number);
     }
 
-    private List<Integer> olderNumbers() throws IOException {
+    private List<Integer> rotatedFileNumbers() throws IOException {
         List<Integer> numbers = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
             files.map(file -> file.getFileName().toString())
@@ -182,7 +185,7 @@ public final class AuditFiles {
         List<Path> files = new ArrayList<>();
         if (Files.isDirectory(directory)) {
             files.add(current());
-            olderNumbers().forEach(number -> files.add(older(number)));
+            rotatedFileNumbers().forEach(number -> files.add(rotatedFile(number)));
         }
         return files;
     }

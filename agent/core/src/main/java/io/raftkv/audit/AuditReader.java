@@ -26,11 +26,11 @@ public final class AuditReader {
          * @param line may be incomplete, and then it is not JSON
          * @return whether the sink also wants the line before it
          */
-        boolean take(String line);
+        boolean accept(String line);
     }
 
     /** @throws IOException when a file cannot be read */
-    public static void newestFirst(AuditFiles files, LineConsumer sink) throws IOException {
+    public static void newestFirst(AuditFiles files, LineConsumer lineConsumer) throws IOException {
         // All files are opened first, so that one that is renamed in the meantime can still be read.
         List<FileChannel> opened = new ArrayList<>();
         try {
@@ -42,7 +42,7 @@ public final class AuditReader {
                 }
             }
             for (FileChannel file : opened) {
-                if (!read(file, sink)) {
+                if (!read(file, lineConsumer)) {
                     return;
                 }
             }
@@ -54,7 +54,7 @@ public final class AuditReader {
     }
 
     /** @return false when the sink has enough */
-    private static boolean read(FileChannel file, LineConsumer sink) throws IOException {
+    private static boolean read(FileChannel file, LineConsumer lineConsumer) throws IOException {
         ReverseLineBuffer line = new ReverseLineBuffer();
         for (long end = file.size(); end > 0; ) {
             int length = (int) Math.min(BLOCK_BYTES, end);
@@ -66,7 +66,7 @@ public final class AuditReader {
             }
             for (int i = length - 1; i >= 0; i--) {
                 if (block[i] == '\n') {
-                    if (!line.giveTo(sink)) {
+                    if (!line.flushTo(lineConsumer)) {
                         return false;
                     }
                 } else {
@@ -75,7 +75,7 @@ public final class AuditReader {
             }
             end = start;
         }
-        return line.giveTo(sink);
+        return line.flushTo(lineConsumer);
     }
 
     /** The bytes of one line, the last first. */
@@ -88,7 +88,7 @@ public final class AuditReader {
             }
         }
 
-        boolean giveTo(LineConsumer sink) {
+        boolean flushTo(LineConsumer lineConsumer) {
             int size = reversed.size();
             if (size == 0 || size > LINE_BYTES_MAX) {
                 reversed.reset();
@@ -101,7 +101,7 @@ public final class AuditReader {
                 bytes[i] = bytes[j];
                 bytes[j] = swapped;
             }
-            return sink.take(new String(bytes, StandardCharsets.UTF_8));
+            return lineConsumer.accept(new String(bytes, StandardCharsets.UTF_8));
         }
     }
 }

@@ -14,7 +14,7 @@ final class ArchiveChainValidator {
 
     /** @throws BackupInvalidException if the archive has no snapshot */
     static ArchiveChainValidator begin(VerifiedBackup first) throws BackupInvalidException {
-        if (!first.standsAlone()) {
+        if (!first.hasSnapshot()) {
             throw new BackupInvalidException(
                     first.archive(),
                     "it is incremental and continues " + first.parent().orElse("another backup") + " after entry "
@@ -25,19 +25,20 @@ final class ArchiveChainValidator {
 
     /** @throws BackupInvalidException if the archive does not follow the last one */
     void add(VerifiedBackup next) throws BackupInvalidException {
-        if (next.standsAlone()) {
-            throw refused(next, "it is a full backup and does not continue another one");
+        if (next.hasSnapshot()) {
+            throw invalid(next, "it is a full backup and does not continue another one");
         }
         if (!next.clusterId().equals(end.clusterId())) {
-            throw refused(next, "it is from cluster " + next.clusterId() + ", the other one from " + end.clusterId());
+            throw invalid(next, "it is from cluster " + next.clusterId() + ", the other one from " + end.clusterId());
         }
         if (next.epoch() != end.epoch()) {
-            throw refused(next, "it is from epoch " + next.epoch() + ", the other one from " + end.epoch());
+            throw invalid(next, "it is from epoch " + next.epoch() + ", the other one from " + end.epoch());
         }
         if (!next.follows().equals(end.last())) {
-            throw refused(
+            throw invalid(
                     next,
-                    "it continues after " + text(next.follows()) + ", but the other one ends with " + text(end.last()));
+                    "it continues after " + describe(next.follows()) + ", but the other one ends with "
+                            + describe(end.last()));
         }
         end = next;
         stampMillis = Math.max(stampMillis, next.lastStampMillis());
@@ -48,12 +49,12 @@ final class ArchiveChainValidator {
         return stampMillis;
     }
 
-    private BackupInvalidException refused(VerifiedBackup next, String reason) {
+    private BackupInvalidException invalid(VerifiedBackup next, String reason) {
         return new BackupInvalidException(
                 next.archive(), "it does not continue " + end.archive().getFileName() + ": " + reason);
     }
 
-    private static String text(LogPosition position) {
+    private static String describe(LogPosition position) {
         return "entry " + position.index() + " of term " + position.term();
     }
 }

@@ -59,7 +59,7 @@ public final class ArchiveReader {
         try (ArchiveInputStream counted = ArchiveInputStream.open(archive);
                 InputStream stored = decrypted(new BufferedInputStream(counted, BUFFER_BYTES), header);
                 InputStream unpacked =
-                        header.isEmpty() && isBareTar(stored) ? stored : new StrictGzipInputStream(stored);
+                        header.isEmpty() && isUncompressedTar(stored) ? stored : new StrictGzipInputStream(stored);
                 InputStream input = new ReadAheadInputStream(unpacked)) {
             TarReader tar = new TarReader(archive, input);
             for (TarEntry entry = tar.next(); entry != null; entry = tar.next()) {
@@ -78,7 +78,7 @@ public final class ArchiveReader {
                 }
             }
             if (header.isPresent() && stored.read() >= 0
-                    || unpacked instanceof StrictGzipInputStream gzip && gzip.isFollowed()) {
+                    || unpacked instanceof StrictGzipInputStream gzip && gzip.hasTrailingData()) {
                 throw new BackupInvalidException(archive, "there is extra data after the end of its compressed data");
             }
             progress.progress(totalBytes, totalBytes);
@@ -101,7 +101,7 @@ public final class ArchiveReader {
     }
 
     /** Some browsers unpack what they download. */
-    private static boolean isBareTar(InputStream buffered) throws IOException {
+    private static boolean isUncompressedTar(InputStream buffered) throws IOException {
         buffered.mark(TarHeader.BLOCK_BYTES);
         String start = new String(buffered.readNBytes(TarHeader.BLOCK_BYTES), StandardCharsets.ISO_8859_1);
         buffered.reset();
@@ -115,8 +115,8 @@ public final class ArchiveReader {
     /** The same name twice, or a file where another entry needs a directory: nobody can say which of them is right. */
     private void register(TarEntry entry) throws BackupInvalidException {
         String path = entry.path();
-        boolean fresh = entry.directory() ? !files.contains(path) : files.add(path) && !directories.contains(path);
-        if (!fresh) {
+        boolean unique = entry.directory() ? !files.contains(path) : files.add(path) && !directories.contains(path);
+        if (!unique) {
             throw new BackupInvalidException(archive, "the name \"" + path + "\" appears twice");
         }
         if (entry.directory()) {
@@ -145,7 +145,7 @@ public final class ArchiveReader {
         }
 
         /** After the end: whether anything but zeros comes then, with which some media fill up a file. */
-        boolean isFollowed() throws IOException {
+        boolean hasTrailingData() throws IOException {
             for (int at = len - inf.getRemaining() + TRAILER_BYTES; at < len; at++) {
                 if (buf[at] != 0) {
                     return true;
@@ -164,12 +164,12 @@ public final class ArchiveReader {
      * processors. An error of the source is thrown at the same place as without this class.
      */
     static final class ReadAheadInputStream extends InputStream {
-        private static final int PIECES = 4;
-        private static final int PIECE_BYTES = 256 << 10;
+        private static final int CHUNKS = 4;
+        private static final int CHUNK_BYTES = 256 << 10;
 
         private final InputStream source;
-        private final BlockingQueue<Chunk> empty = new ArrayBlockingQueue<>(PIECES);
-        private final BlockingQueue<Chunk> full = new ArrayBlockingQueue<>(PIECES);
+        private final BlockingQueue<Chunk> empty = new ArrayBlockingQueue<>(CHUNKS);
+        private final BlockingQueue<Chunk> full = new ArrayBlockingQueue<>(CHUNKS);
         private final Thread reader = new Thread(this::readAll, "raftkv-read-ahead");
         private Chunk current = new Chunk(0);
 
@@ -188,8 +188,8 @@ public final class ArchiveReader {
         /** @param source belongs to this object from now on, and is closed with it */
         ReadAheadInputStream(InputStream source) {
             this.source = source;
-            for (int i = 0; i < PIECES; i++) {
-                empty.add(new Chunk(PIECE_BYTES));
+            for (int i = 0; i < CHUNKS; i++) {
+                empty.add(new Chunk(CHUNK_BYTES));
             }
             reader.setDaemon(true);
             reader.start();
@@ -199,24 +199,24 @@ public final class ArchiveReader {
             try {
                 boolean more = true;
                 while (more) {
-                    Chunk piece = empty.take();
-                    more = fill(piece);
-                    full.put(piece);
+                    Chunk chunk = empty.take();
+                    more = fill(chunk);
+                    full.put(chunk);
                 }
             } catch (InterruptedException closed) {
                 // nobody wants the rest
             }
         }
 
-        private boolean fill(Chunk piece) {
-            piece.position = 0;
+        private boolean fill(Chunk chunk) {
+            chunk.position = 0;
             try {
-                piece.length = source.read(piece.bytes, 0, piece.bytes.length);
+                chunk.length = source.read(chunk.bytes, 0, chunk.bytes.length);
             } catch (IOException | RuntimeException | Error e) {
-                piece.length = -1;
-                piece.failure = e;
+                chunk.length = -1;
+                chunk.failure = e;
             }
-            return piece.length >= 0;
+            return chunk.length >= 0;
         }
 
         @Override
@@ -256,8 +256,8 @@ public final class ArchiveReader {
         }
 
         private static void rethrow(Throwable failure) throws IOException {
-            if (failure instanceof IOException known) {
-                throw known;
+            if (failure instanceof IOException ioFailure) {
+                throw ioFailure;
             }
             if (failure instanceof RuntimeException || failure instanceof Error) {
                 throw new InvariantViolation("cannot read the input stream", failure);

@@ -20,7 +20,7 @@ final class ArchiveScan implements Closeable {
 
     private static final long MANIFESTS_BYTES_MAX = 64L << 20;
     /** Space that stays free on the file system of the temporary directory, whatever an archive claims. */
-    private static final long SPARED_BYTES = 256L << 20;
+    private static final long RESERVE_BYTES = 256L << 20;
 
     private final Disk disk;
     private final Path archive;
@@ -56,7 +56,7 @@ final class ArchiveScan implements Closeable {
         return spooled;
     }
 
-    ScannedArchiveFile see(TarEntry entry, ArchiveEntryContent content) throws IOException {
+    ScannedArchiveFile scan(TarEntry entry, ArchiveEntryContent content) throws IOException {
         String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
         String sha256;
         if (name.equals(BackupManifest.FILE_NAME)) {
@@ -73,9 +73,9 @@ final class ArchiveScan implements Closeable {
         } else {
             sha256 = content.copyTo(OutputStream.nullOutputStream());
         }
-        ScannedArchiveFile seen = new ScannedArchiveFile(entry.sizeBytes(), sha256);
-        files.put(entry.path(), seen);
-        return seen;
+        ScannedArchiveFile scannedArchiveFile = new ScannedArchiveFile(entry.sizeBytes(), sha256);
+        files.put(entry.path(), scannedArchiveFile);
+        return scannedArchiveFile;
     }
 
     /**
@@ -103,8 +103,8 @@ final class ArchiveScan implements Closeable {
 
     private String spool(TarEntry entry, String name, ArchiveEntryContent content) throws IOException {
         long usable = disk.usableBytes(spool.path());
-        if (usable - SPARED_BYTES < entry.sizeBytes()) {
-            throw new InsufficientSpaceException(spool.path(), entry.sizeBytes() + SPARED_BYTES, usable);
+        if (usable - RESERVE_BYTES < entry.sizeBytes()) {
+            throw new InsufficientSpaceException(spool.path(), entry.sizeBytes() + RESERVE_BYTES, usable);
         }
         try (OutputStream target =
                 Files.newOutputStream(segmentsOf(parent(entry.path())).resolve(name))) {

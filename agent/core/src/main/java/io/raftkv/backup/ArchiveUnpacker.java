@@ -13,23 +13,23 @@ import java.util.function.Function;
 final class ArchiveUnpacker implements ArchiveVisitor {
     private final Optional<BackupKey> key;
     private final VerifiedBackup backup;
-    private final Function<BackupFileEntry, Optional<Path>> places;
-    private final Map<String, BackupFileEntry> wanted = new HashMap<>();
+    private final Function<BackupFileEntry, Optional<Path>> destinations;
+    private final Map<String, BackupFileEntry> pending = new HashMap<>();
     private final FileTreeWriter files;
 
-    /** @param places where a file goes; empty for one that is not wanted */
+    /** @param destinations where a file goes; empty for one that is not wanted */
     ArchiveUnpacker(
             Disk disk,
             Optional<BackupKey> key,
             VerifiedBackup backup,
-            Function<BackupFileEntry, Optional<Path>> places) {
+            Function<BackupFileEntry, Optional<Path>> destinations) {
         this.key = key;
         this.backup = backup;
-        this.places = places;
+        this.destinations = destinations;
         this.files = new FileTreeWriter(disk);
         for (ArchivedFile file : backup.files()) {
-            if (places.apply(file.entry()).isPresent()) {
-                wanted.put(file.pathInArchive(), file.entry());
+            if (destinations.apply(file.entry()).isPresent()) {
+                pending.put(file.pathInArchive(), file.entry());
             }
         }
     }
@@ -41,8 +41,8 @@ final class ArchiveUnpacker implements ArchiveVisitor {
         } finally {
             files.await();
         }
-        if (!wanted.isEmpty()) {
-            throw changed(wanted.keySet().iterator().next());
+        if (!pending.isEmpty()) {
+            throw changed(pending.keySet().iterator().next());
         }
         files.finish();
     }
@@ -55,14 +55,14 @@ final class ArchiveUnpacker implements ArchiveVisitor {
 
     @Override
     public void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
-        BackupFileEntry file = wanted.remove(entry.path());
+        BackupFileEntry file = pending.remove(entry.path());
         if (file == null) {
             return;
         }
         if (file.sizeBytes() != entry.sizeBytes()) {
             throw changed(entry.path());
         }
-        try (OutputStream target = files.create(places.apply(file).orElseThrow())) {
+        try (OutputStream target = files.create(destinations.apply(file).orElseThrow())) {
             if (!content.copyTo(target).equals(file.sha256())) {
                 throw changed(entry.path());
             }

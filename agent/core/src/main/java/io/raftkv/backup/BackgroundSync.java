@@ -21,11 +21,11 @@ final class BackgroundSync {
     }
 
     /** Waits for the one before. */
-    void begin(SyncTask force) throws IOException {
+    void start(SyncTask syncTask) throws IOException {
         await();
         running = CompletableFuture.runAsync(() -> {
             try {
-                force.run();
+                syncTask.run();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -35,15 +35,15 @@ public record BackupBase(
         if (start instanceof BackupStart.Snapshot snapshot) {
             return of(disk, snapshot.directory());
         }
-        BackupStart.Continuation other = (BackupStart.Continuation) start;
+        BackupStart.Continuation continuation = (BackupStart.Continuation) start;
         return new BackupBase(
-                other.clusterId(),
-                other.epoch(),
-                other.last(),
-                other.stampMillis(),
+                continuation.clusterId(),
+                continuation.epoch(),
+                continuation.last(),
+                continuation.stampMillis(),
                 List.of(),
                 Optional.empty(),
-                Optional.of(other.parent()),
+                Optional.of(continuation.parent()),
                 List.of());
     }
 
@@ -72,8 +72,8 @@ public record BackupBase(
         files.add(new BackupFileEntry(
                 prefix + SnapshotManifest.FILE_NAME, Files.size(manifest), FileDigest.sha256(disk, manifest)));
         Stream.concat(
-                        snapshot.files().stream().filter(file -> !BackupWriter.isTable(file.name())),
-                        snapshot.files().stream().filter(file -> BackupWriter.isTable(file.name())))
+                        snapshot.files().stream().filter(file -> !BackupWriter.isSstFile(file.name())),
+                        snapshot.files().stream().filter(file -> BackupWriter.isSstFile(file.name())))
                 .map(file -> new BackupFileEntry(prefix + file.name(), file.sizeBytes(), file.sha256()))
                 .forEach(files::add);
         return files;

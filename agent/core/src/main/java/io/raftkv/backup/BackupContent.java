@@ -17,5 +17,5 @@ public interface BackupContent {
      * @param sha256 of what {@link #writeTo} has written, 64 hexadecimal digits
      * @throws IOException if the sender sent something else
      */
-    default void requireArrived(String sha256) throws IOException {}
+    default void verifyReceived(String sha256) throws IOException {}
 }

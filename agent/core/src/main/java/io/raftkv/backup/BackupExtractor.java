@@ -15,7 +15,7 @@ import java.util.UUID;
 public final class BackupExtractor {
     private final Disk disk;
     private final Optional<BackupKey> key;
-    private final boolean toStartOn;
+    private final boolean forDirectStart;
 
     public BackupExtractor(Disk disk) {
         this(disk, Optional.empty());
@@ -26,10 +26,10 @@ public final class BackupExtractor {
         this(disk, key, false);
     }
 
-    private BackupExtractor(Disk disk, Optional<BackupKey> key, boolean toStartOn) {
+    private BackupExtractor(Disk disk, Optional<BackupKey> key, boolean forDirectStart) {
         this.disk = disk;
         this.key = key;
-        this.toStartOn = toStartOn;
+        this.forDirectStart = forDirectStart;
     }
 
     /**
@@ -37,7 +37,7 @@ public final class BackupExtractor {
      * start need not read every byte again; with large data, that takes longer than a service may. Do not copy these
      * files over those of another node: that node's own snapshots would look like restored ones.
      */
-    public BackupExtractor toStartOn() {
+    public BackupExtractor forDirectStart() {
         return new BackupExtractor(disk, key, true);
     }
 
@@ -60,8 +60,9 @@ public final class BackupExtractor {
             throws IOException {
         if (archives.size() == 1 && newClusterId.isEmpty()) {
             Path archive = archives.get(0).toAbsolutePath().normalize();
-            Optional<BackupManifest> whole =
-                    new BackupVerifier(disk, key).manifestOf(archive).filter(manifest -> manifest.isWholly(wanted));
+            Optional<BackupManifest> whole = new BackupVerifier(disk, key)
+                    .manifestOf(archive)
+                    .filter(manifest -> manifest.coversExactly(wanted));
             if (whole.isPresent()) {
                 return RestorePoint.endOf(unpackWhole(archive, whole.get().sizeBytes(), target, progress));
             }
@@ -77,7 +78,7 @@ public final class BackupExtractor {
      *
      * @throws BackupInvalidException if it is damaged, or plain {@code tar} made it
      */
-    public VerifiedBackup extractAsItIs(Path archive, Path target, BackupProgress progress) throws IOException {
+    public VerifiedBackup extractVerbatim(Path archive, Path target, BackupProgress progress) throws IOException {
         Path path = archive.toAbsolutePath().normalize();
         long contentBytes = new BackupVerifier(disk, key)
                 .manifestOf(path)
@@ -88,7 +89,7 @@ public final class BackupExtractor {
 
     private VerifiedBackup unpackWhole(Path archive, long contentBytes, Path target, BackupProgress progress)
             throws IOException {
-        return fill(target, contentBytes, () -> new VerifyingUnpacker(archive, target).run(progress));
+        return extractInto(target, contentBytes, () -> new VerifyingUnpacker(archive, target).run(progress));
     }
 
     /**
@@ -103,10 +104,10 @@ public final class BackupExtractor {
      */
     public void extract(RestorePoint point, Path target, Optional<UUID> newClusterId, BackupProgress progress)
             throws IOException {
-        boolean asItIs = point.isWholeArchive() && newClusterId.isEmpty();
+        boolean verbatim = point.isWholeArchive() && newClusterId.isEmpty();
         ChainExtractor joined = new ChainExtractor(disk, key, point, target, newClusterId.orElse(point.clusterId()));
-        fill(target, asItIs ? point.sizeBytes() : joined.neededBytes(), () -> {
-            if (asItIs) {
+        extractInto(target, verbatim ? point.sizeBytes() : joined.neededBytes(), () -> {
+            if (verbatim) {
                 new ArchiveUnpacker(
                                 disk, key, point.archives().get(0), file -> Optional.of(target.resolve(file.path())))
                         .run(progress);
@@ -122,18 +123,18 @@ public final class BackupExtractor {
         T run() throws IOException;
     }
 
-    private <T> T fill(Path target, long contentBytes, Extraction<T> filling) throws IOException {
+    private <T> T extractInto(Path target, long contentBytes, Extraction<T> extraction) throws IOException {
         if (!disk.list(target).isEmpty()) {
             throw new DirectoryNotEmptyException(target.toString());
         }
         disk.createDirectories(target);
-        InsufficientSpaceException.requireRoom(disk, target, contentBytes);
+        InsufficientSpaceException.requireSpace(disk, target, contentBytes);
         try {
-            T filled = filling.run();
-            if (toStartOn) {
-                new SnapshotStore(disk, target).acknowledge();
+            T result = extraction.run();
+            if (forDirectStart) {
+                new SnapshotStore(disk, target).markAllPublished();
             }
-            return filled;
+            return result;
         } catch (IOException | RuntimeException e) {
             clear(target);
             throw e;
@@ -141,11 +142,11 @@ public final class BackupExtractor {
     }
 
     private void clear(Path target) throws IOException {
-        for (Path left : disk.list(target)) {
-            if (disk.isDirectory(left)) {
-                disk.deleteTree(left);
+        for (Path leftover : disk.list(target)) {
+            if (disk.isDirectory(leftover)) {
+                disk.deleteTree(leftover);
             } else {
-                disk.delete(left);
+                disk.delete(leftover);
             }
         }
     }
@@ -155,7 +156,7 @@ public final class BackupExtractor {
         private final Path archive;
         private final Path target;
         private final FileTreeWriter files;
-        private NativeArchiveVerifier own;
+        private NativeArchiveVerifier verifier;
 
         VerifyingUnpacker(Path archive, Path target) {
             this.archive = archive;
@@ -173,32 +174,32 @@ public final class BackupExtractor {
             } finally {
                 files.await();
             }
-            if (own == null) {
+            if (verifier == null) {
                 throw new BackupInvalidException(archive, "it is empty");
             }
-            Path snapshotManifest = target.resolve(own.snapshotManifest());
+            Path snapshotManifest = target.resolve(verifier.snapshotManifest());
             byte[] json = disk.exists(snapshotManifest) ? Files.readAllBytes(snapshotManifest) : null;
-            VerifiedBackup backup = own.conclude(disk, json, target);
+            VerifiedBackup backup = verifier.finish(disk, json, target);
             files.finish();
             disk.syncDirectory(target);
             return backup;
         }
 
         private void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
-            if (own == null) {
-                own = NativeArchiveVerifier.begin(archive, entry, content)
+            if (verifier == null) {
+                verifier = NativeArchiveVerifier.begin(archive, entry, content)
                         .orElseThrow(() -> new BackupInvalidException(archive, "it does not start with its manifest"));
                 return;
             }
-            own.requireExpected(entry);
-            if (own.below(entry).equals(own.snapshotManifest())) {
+            verifier.requireExpected(entry);
+            if (verifier.relativePath(entry).equals(verifier.snapshotManifest())) {
                 NativeArchiveVerifier.requireManifestSize(archive, entry);
             }
             String sha256;
-            try (OutputStream file = files.create(target.resolve(own.below(entry)))) {
+            try (OutputStream file = files.create(target.resolve(verifier.relativePath(entry)))) {
                 sha256 = content.copyTo(file);
             }
-            own.requireSame(entry, sha256);
+            verifier.requireDigest(entry, sha256);
         }
     }
 }

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
  */
 public record BackupFileEntry(String path, long sizeBytes, String sha256) {
     private static final Pattern SEGMENT = Pattern.compile("\\d{10}-\\d{19}\\.wal");
-    private static final Pattern OF_SNAPSHOT =
+    private static final Pattern SNAPSHOT_FILE =
             Pattern.compile("snapshots/snapshot-\\d{1,19}/[A-Za-z0-9_-][A-Za-z0-9._-]{0,200}");
 
     public BackupFileEntry {
         Check.argument(
-                path != null && (isSegment(path) || OF_SNAPSHOT.matcher(path).matches()),
+                path != null && (isSegment(path) || SNAPSHOT_FILE.matcher(path).matches()),
                 "not a file of a backup: %s",
                 path);
         Check.argument(sizeBytes >= 0, "negative size of %s", path);

@@ -31,9 +31,9 @@ public sealed class BackupInvalidException extends IOException permits BackupUnr
     public static final class BackupUnreadableException extends BackupInvalidException {
         private static final long serialVersionUID = 1L;
 
-        BackupUnreadableException(Path archive, long afterByte, IOException because) {
-            super(archive, "it cannot be read beyond byte " + afterByte + ": " + because.getMessage());
-            initCause(because);
+        BackupUnreadableException(Path archive, long afterByte, IOException cause) {
+            super(archive, "it cannot be read beyond byte " + afterByte + ": " + cause.getMessage());
+            initCause(cause);
         }
     }
 }

@@ -31,13 +31,13 @@ public final class BackupKey {
     private static final Pattern LINE = Pattern.compile(PREFIX + "([0-9a-f]{64})");
     private static final Pattern NAME = Pattern.compile("(?i)raftkv\\W*backup\\W*key\\W*1(?![0-9a-z])");
     /** Whatever is no letter and no digit may stand between digits: copies on paper are typed back by hand. */
-    private static final Pattern TYPED =
+    private static final Pattern RETYPED_KEY =
             Pattern.compile(NAME.pattern() + "[^0-9a-z]*+((?:[0-9a-f][^0-9a-z]*+){64}+)(?![0-9a-f])");
 
     private static final int FILE_BYTES_MAX = 4096;
     private static final int PAPER_GROUP = 4;
-    private static final int PAPER_GROUPS_A_LINE = 4;
-    private static final Set<PosixFilePermission> OTHERS = PosixFilePermissions.fromString("---rwxrwx");
+    private static final int PAPER_GROUPS_PER_LINE = 4;
+    private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = PosixFilePermissions.fromString("---rwxrwx");
 
     private final byte[] secret;
     private final byte[] id;
@@ -77,9 +77,9 @@ public final class BackupKey {
         if (!Files.exists(file)) {
             throw new BackupKeyException("key file " + file + " does not exist");
         }
-        Set<PosixFilePermission> open = new java.util.HashSet<>(Files.getPosixFilePermissions(file));
-        open.retainAll(OTHERS);
-        if (!open.isEmpty()) {
+        Set<PosixFilePermission> excessPermissions = new java.util.HashSet<>(Files.getPosixFilePermissions(file));
+        excessPermissions.retainAll(NON_OWNER_PERMISSIONS);
+        if (!excessPermissions.isEmpty()) {
             throw new BackupKeyException("other users can read the key file " + file + "; run chmod 600 " + file
                     + ", and check who may have read it");
         }
@@ -94,7 +94,7 @@ public final class BackupKey {
                 return new BackupKey(HexFormat.of().parseHex(key.group(1)));
             }
         }
-        Matcher typed = TYPED.matcher(text);
+        Matcher typed = RETYPED_KEY.matcher(text);
         if (typed.find()) {
             return new BackupKey(HexFormat.of().parseHex(lettersAndDigits(typed.group(1))));
         }
@@ -117,11 +117,11 @@ public final class BackupKey {
     }
 
     /** The secret itself, to be copied onto paper: {@link #read} takes it back, however it is typed. */
-    public String forPaper() {
+    public String toPaperFormat() {
         String digits = HexFormat.of().formatHex(secret);
         StringBuilder text = new StringBuilder(PREFIX.strip());
         for (int i = 0; i < digits.length(); i += PAPER_GROUP) {
-            text.append(i % (PAPER_GROUP * PAPER_GROUPS_A_LINE) == 0 ? "\n" : " ")
+            text.append(i % (PAPER_GROUP * PAPER_GROUPS_PER_LINE) == 0 ? "\n" : " ")
                     .append(digits, i, i + PAPER_GROUP);
         }
         return text.toString();
@@ -132,7 +132,7 @@ public final class BackupKey {
     }
 
     /** The key of one archive; every other header leads to another key. */
-    SecretKeySpec ofArchive(byte[] header) {
+    SecretKeySpec deriveArchiveKey(byte[] header) {
         byte[] label = "raftkv backup archive".getBytes(StandardCharsets.US_ASCII);
         byte[] input = Arrays.copyOf(label, label.length + header.length);
         System.arraycopy(header, 0, input, label.length, header.length);

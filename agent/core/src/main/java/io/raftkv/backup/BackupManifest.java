@@ -67,7 +67,7 @@ public record BackupManifest(
         Check.argument(keyCount >= 0, "negative key count: %s", keyCount);
         Check.argument(stateHash != null && stateHash.matches("[0-9a-f]{32}"), "not a state hash: %s", stateHash);
         Check.argument(
-                parent == null || formatVersion > FORMAT_VERSION_FIRST && BackupStart.Continuation.isName(parent),
+                parent == null || formatVersion > FORMAT_VERSION_FIRST && BackupStart.Continuation.isValidName(parent),
                 "'%s' cannot be continued by a backup of format %s",
                 parent,
                 formatVersion);
@@ -84,7 +84,7 @@ public record BackupManifest(
     }
 
     /** Whether the archive has a snapshot, so that a restore needs no other archive. */
-    public boolean standsAlone() {
+    public boolean hasSnapshot() {
         return parent == null;
     }
 
@@ -101,11 +101,11 @@ public record BackupManifest(
     }
 
     /** Whether a restore to this target needs all of this archive, and no other one. */
-    public boolean isWholly(RestoreTarget target) {
+    public boolean coversExactly(RestoreTarget target) {
         boolean end = target instanceof RestoreTarget.AtIndex at
                 ? at.wanted() == last.index()
                 : target instanceof RestoreTarget.Latest;
-        return end && standsAlone();
+        return end && hasSnapshot();
     }
 
     /** Bytes of all files but this manifest. */

@@ -37,7 +37,8 @@ final class BackupManifestCodec {
                 return manifest;
             }
         } catch (IOException e) {
-            throw new BackupInvalidException(archive, "its " + BackupManifest.FILE_NAME + " " + ManifestFile.fault(e));
+            throw new BackupInvalidException(
+                    archive, "its " + BackupManifest.FILE_NAME + " " + ManifestFile.describeParseFailure(e));
         }
         throw new BackupInvalidException(archive, "its manifest is empty");
     }

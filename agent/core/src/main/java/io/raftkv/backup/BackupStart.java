@@ -27,18 +27,18 @@ public sealed interface BackupStart {
         private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
         public Continuation {
-            Check.argument(isName(parent), "'%s' is not the name of a backup", parent);
+            Check.argument(isValidName(parent), "'%s' is not the name of a backup", parent);
             Objects.requireNonNull(clusterId, "cluster ID");
             Objects.requireNonNull(last, "last entry");
         }
 
         /** What follows the beginning of all logs: it needs no other backup, only a log that still has its first entry. */
-        public static Continuation ofNothing(UUID clusterId, long stampMillis) {
+        public static Continuation fromLogStart(UUID clusterId, long stampMillis) {
             return new Continuation("nothing", clusterId, 0, LogPosition.START, stampMillis);
         }
 
         /** Whether a backup can be called so: letters, digits, dots and dashes, at most a hundred. */
-        public static boolean isName(String name) {
+        public static boolean isValidName(String name) {
             return name != null && NAME.matcher(name).matches();
         }
     }

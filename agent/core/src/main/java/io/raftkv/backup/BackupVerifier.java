@@ -58,7 +58,7 @@ public final class BackupVerifier {
         List<BackupManifest> found = new ArrayList<>();
         new ArchiveReader(archive, key, BackupProgress.NONE)
                 .readFirst((entry, content) -> NativeArchiveVerifier.begin(archive, entry, content)
-                        .ifPresent(own -> found.add(own.manifest())));
+                        .ifPresent(nativeArchive -> found.add(nativeArchive.manifest())));
         return found.stream().findFirst();
     }
 
@@ -73,66 +73,72 @@ public final class BackupVerifier {
 
     VerifiedBackup verify(Path target, BackupProgress progress, ArchivedLogVisitor visitor) throws IOException {
         Path archive = target.toAbsolutePath().normalize();
-        try (ArchiveScan seen = new ArchiveScan(disk, archive)) {
-            VerifyingVisitor pass = new VerifyingVisitor(archive, seen);
-            new ArchiveReader(archive, key, progress).read(pass);
-            VerifiedBackup backup = pass.own.isPresent()
-                    ? conclude(pass.own.get(), seen)
-                    : new PlainTarVerifier(disk, archive, seen).conclude();
+        try (ArchiveScan scanned = new ArchiveScan(disk, archive)) {
+            VerifyingVisitor verifyingVisitor = new VerifyingVisitor(archive, scanned);
+            new ArchiveReader(archive, key, progress).read(verifyingVisitor);
+            VerifiedBackup backup = verifyingVisitor.nativeArchive.isPresent()
+                    ? finishVerification(verifyingVisitor.nativeArchive.get(), scanned)
+                    : new PlainTarVerifier(disk, archive, scanned).finish();
             Optional<String> segments = backup.segmentsInArchive();
             if (segments.isPresent()) {
-                visitor.log(backup, seen.segmentsOf(segments.get()));
+                visitor.log(backup, scanned.segmentsOf(segments.get()));
             }
             return backup;
         }
     }
 
-    private VerifiedBackup conclude(NativeArchiveVerifier own, ArchiveScan seen) throws IOException {
-        return own.conclude(disk, seen.manifests().get(own.top() + own.snapshotManifest()), seen.segmentsOf(own.top()));
+    private VerifiedBackup finishVerification(NativeArchiveVerifier nativeArchive, ArchiveScan scanned)
+            throws IOException {
+        return nativeArchive.finish(
+                disk,
+                scanned.manifests().get(nativeArchive.root() + nativeArchive.snapshotManifest()),
+                scanned.segmentsOf(nativeArchive.root()));
     }
 
     /** The first file decides which kind of archive it is. */
     private static final class VerifyingVisitor implements ArchiveVisitor {
         private final Path archive;
-        private final ArchiveScan seen;
+        private final ArchiveScan scanned;
         private final long plainBytesMax;
-        private Optional<NativeArchiveVerifier> own = Optional.empty();
-        private boolean begun;
+        private Optional<NativeArchiveVerifier> nativeArchive = Optional.empty();
+        private boolean started;
         private long bytes;
 
-        VerifyingVisitor(Path archive, ArchiveScan seen) throws IOException {
+        VerifyingVisitor(Path archive, ArchiveScan scanned) throws IOException {
             this.archive = archive;
-            this.seen = seen;
+            this.scanned = scanned;
             this.plainBytesMax = Math.max(PLAIN_BYTES, Files.size(archive) * PLAIN_RATIO_MAX);
         }
 
         @Override
         public void file(TarEntry entry, ArchiveEntryContent content) throws IOException {
-            if (!begun) {
-                begun = true;
-                own = NativeArchiveVerifier.begin(archive, entry, content);
-                if (own.isPresent()) {
+            if (!started) {
+                started = true;
+                nativeArchive = NativeArchiveVerifier.begin(archive, entry, content);
+                if (nativeArchive.isPresent()) {
                     return;
                 }
             }
-            if (own.isPresent()) {
-                own.get().requireExpected(entry);
-                own.get().requireSame(entry, seen.see(entry, content).sha256());
+            if (nativeArchive.isPresent()) {
+                nativeArchive.get().requireExpected(entry);
+                nativeArchive
+                        .get()
+                        .requireDigest(entry, scanned.scan(entry, content).sha256());
                 return;
             }
             bytes += Math.min(entry.sizeBytes(), plainBytesMax);
             if (bytes > plainBytesMax) {
                 throw new BackupInvalidException(archive, "it unpacks to more than " + plainBytesMax + " bytes");
             }
-            seen.see(entry, content);
+            scanned.scan(entry, content);
         }
 
         @Override
         public boolean link(String path, String target) throws IOException {
-            if (own.isEmpty()) {
-                seen.link(path, target);
+            if (nativeArchive.isEmpty()) {
+                scanned.link(path, target);
             }
-            return own.isEmpty();
+            return nativeArchive.isEmpty();
         }
     }
 }

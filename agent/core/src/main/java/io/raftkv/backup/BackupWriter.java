@@ -24,7 +24,7 @@ import java.util.Set;
 
 /** Makes archives, whole and forced to the disk. */
 public final class BackupWriter {
-    private static final DateTimeFormatter TOP_NAME =
+    private static final DateTimeFormatter ROOT_DIRECTORY_FORMAT =
             DateTimeFormatter.ofPattern("'raftkv-'yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private final Disk disk;
@@ -43,8 +43,8 @@ public final class BackupWriter {
     }
 
     /** The top directory inside an archive, and the usual name of the archive without its suffix. */
-    public static String topName(Instant created) {
-        return TOP_NAME.format(created);
+    public static String rootDirectoryName(Instant created) {
+        return ROOT_DIRECTORY_FORMAT.format(created);
     }
 
     /**
@@ -79,12 +79,12 @@ public final class BackupWriter {
      * @throws InsufficientSpaceException before anything was written
      */
     public WrittenArchive writeFile(BackupContent content, Path file, BackupProgress progress) throws IOException {
-        InsufficientSpaceException.requireRoom(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
+        InsufficientSpaceException.requireSpace(disk, file.toAbsolutePath().getParent(), content.sizeBytes());
         try (ArchiveFile archive = ArchiveFile.create(file, key)) {
             content.writeTo(archive.content(), progress);
-            ArchiveFile.Summary written = archive.finish();
-            content.requireArrived(written.contentSha256());
-            return new WrittenArchive(file, written.sizeBytes(), written.sha256());
+            ArchiveFile.Summary summary = archive.finish();
+            content.verifyReceived(summary.contentSha256());
+            return new WrittenArchive(file, summary.sizeBytes(), summary.sha256());
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(file);
             throw e;
@@ -99,7 +99,7 @@ public final class BackupWriter {
         return archive;
     }
 
-    static boolean isTable(String name) {
+    static boolean isSstFile(String name) {
         return name.endsWith(".sst");
     }
 
@@ -114,19 +114,20 @@ public final class BackupWriter {
         private static final int BUFFER_BYTES = 256 << 10;
 
         private final FileChannel channel;
-        private final SyncingOutputStream forced;
+        private final SyncingOutputStream syncingOutput;
         private final DigestOutputStream digested;
         private final Optional<EncryptingOutputStream> encrypted;
         private final DigestOutputStream content;
 
         private ArchiveFile(FileChannel channel, Optional<BackupKey> key) throws IOException {
             this.channel = channel;
-            this.forced = new SyncingOutputStream(channel);
-            OutputStream file = new BufferedOutputStream(forced, BUFFER_BYTES);
-            this.digested = new DigestOutputStream(file, Sha256.start());
+            this.syncingOutput = new SyncingOutputStream(channel);
+            OutputStream file = new BufferedOutputStream(syncingOutput, BUFFER_BYTES);
+            this.digested = new DigestOutputStream(file, Sha256.newDigest());
             this.encrypted =
                     key.isPresent() ? Optional.of(new EncryptingOutputStream(digested, key.get())) : Optional.empty();
-            this.content = encrypted.isPresent() ? new DigestOutputStream(encrypted.get(), Sha256.start()) : digested;
+            this.content =
+                    encrypted.isPresent() ? new DigestOutputStream(encrypted.get(), Sha256.newDigest()) : digested;
         }
 
         /** @param key encrypts everything, when given */
@@ -154,7 +155,7 @@ public final class BackupWriter {
                 encrypted.get().finish();
             }
             digested.flush();
-            forced.finish();
+            syncingOutput.finish();
             String sha256 = digestOf(digested);
             return new Summary(channel.size(), sha256, encrypted.isPresent() ? digestOf(content) : sha256);
         }
@@ -171,12 +172,12 @@ public final class BackupWriter {
 
     /** A file that is forced to disk in parts while more data arrives, so that the last force has little to do. */
     static final class SyncingOutputStream extends OutputStream {
-        private static final long STRIDE_BYTES = 16L << 20;
+        private static final long SYNC_INTERVAL_BYTES = 16L << 20;
 
         private final FileChannel channel;
         private final OutputStream file;
-        private final BackgroundSync forcing = new BackgroundSync();
-        private long unforcedBytes;
+        private final BackgroundSync backgroundSync = new BackgroundSync();
+        private long unsyncedBytes;
 
         SyncingOutputStream(FileChannel channel) {
             this.channel = channel;
@@ -191,16 +192,16 @@ public final class BackupWriter {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             file.write(bytes, offset, length);
-            unforcedBytes += length;
-            if (unforcedBytes >= STRIDE_BYTES && !forcing.isRunning()) {
-                unforcedBytes = 0;
-                forcing.begin(() -> channel.force(false));
+            unsyncedBytes += length;
+            if (unsyncedBytes >= SYNC_INTERVAL_BYTES && !backgroundSync.isRunning()) {
+                unsyncedBytes = 0;
+                backgroundSync.start(() -> channel.force(false));
             }
         }
 
         /** When it returns, every byte is on the disk. */
         void finish() throws IOException {
-            forcing.await();
+            backgroundSync.await();
             channel.force(true);
         }
     }

@@ -22,7 +22,7 @@ import java.util.UUID;
 final class ChainExtractor {
     private static final long SEGMENT_BYTES = 64L << 20;
     /** A name that no agent would take for data, in case this process is killed. */
-    private static final String PARTS = ".log-parts";
+    private static final String STAGING_DIRECTORY = ".log-parts";
 
     private final Disk disk;
     private final Optional<BackupKey> key;
@@ -49,7 +49,7 @@ final class ChainExtractor {
 
     void run(BackupProgress progress) throws IOException {
         SnapshotManifest snapshot = point.snapshot();
-        Path parts = target.resolve(PARTS);
+        Path staging = target.resolve(STAGING_DIRECTORY);
         long totalBytes = 0;
         for (VerifiedBackup archive : point.archives()) {
             totalBytes += Files.size(archive.archive());
@@ -60,32 +60,32 @@ final class ChainExtractor {
             long readBytes = 0;
             for (VerifiedBackup archive : point.archives()) {
                 long upTo = Math.min(point.last().index(), archive.last().index());
-                disk.createDirectories(parts);
-                new ArchiveUnpacker(disk, key, archive, file -> place(file, parts))
+                disk.createDirectories(staging);
+                new ArchiveUnpacker(disk, key, archive, file -> destination(file, staging))
                         .run(progress.part(readBytes, totalBytes));
                 readBytes += Files.size(archive.archive());
-                log.append(disk, parts, archive.clusterId(), upTo);
-                disk.deleteTree(parts);
+                log.append(disk, staging, archive.clusterId(), upTo);
+                disk.deleteTree(staging);
             }
             requireEnd(log.finish());
         }
-        if (isRenamed()) {
-            writeManifest(snapshot.within(clusterId, snapshot.epoch(), List.of()));
+        if (hasNewClusterId()) {
+            writeManifest(snapshot.withCluster(clusterId, snapshot.epoch(), List.of()));
         }
         disk.syncDirectory(target);
     }
 
-    private boolean isRenamed() {
+    private boolean hasNewClusterId() {
         return !clusterId.equals(point.clusterId());
     }
 
-    private Optional<Path> place(BackupFileEntry file, Path parts) {
+    private Optional<Path> destination(BackupFileEntry file, Path staging) {
         if (file.isSegment()) {
             boolean wanted = point.logEntries() > 0;
-            return Optional.of(parts.resolve(file.path())).filter(path -> wanted);
+            return Optional.of(staging.resolve(file.path())).filter(path -> wanted);
         }
-        boolean writtenAnew = isRenamed() && file.path().endsWith("/" + SnapshotManifest.FILE_NAME);
-        return Optional.of(target.resolve(file.path())).filter(path -> !writtenAnew);
+        boolean rewritten = hasNewClusterId() && file.path().endsWith("/" + SnapshotManifest.FILE_NAME);
+        return Optional.of(target.resolve(file.path())).filter(path -> !rewritten);
     }
 
     private void requireEnd(ExportedLog log) throws BackupInvalidException {

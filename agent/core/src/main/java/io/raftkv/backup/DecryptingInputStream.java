@@ -20,11 +20,11 @@ public final class DecryptingInputStream extends InputStream {
     private final byte[] encrypted = new byte[EncryptionHeader.FRAME_BYTES + FrameCipher.TAG_BYTES];
     private final byte[] frame = new byte[EncryptionHeader.FRAME_BYTES];
     /** The first byte of the next frame, -1 when there is none. */
-    private int ahead;
+    private int lookahead;
 
     private int position;
     private int length;
-    private long number;
+    private long frameNumber;
     private boolean ended;
     private IOException failure;
 
@@ -36,7 +36,7 @@ public final class DecryptingInputStream extends InputStream {
         this.archive = archive;
         this.source = source;
         this.cipher = new FrameCipher(key, header);
-        this.ahead = source.read();
+        this.lookahead = source.read();
     }
 
     /**
@@ -45,7 +45,7 @@ public final class DecryptingInputStream extends InputStream {
      * @param key not needed for an archive that is not encrypted
      * @throws BackupKeyException if the archive is encrypted and this is not its key
      */
-    public static InputStream plain(Path archive, Optional<BackupKey> key) throws IOException {
+    public static InputStream openPlaintext(Path archive, Optional<BackupKey> key) throws IOException {
         Optional<EncryptionHeader> header = EncryptionHeader.of(archive);
         InputStream stored = ArchiveInputStream.open(archive);
         if (header.isEmpty()) {
@@ -88,10 +88,10 @@ public final class DecryptingInputStream extends InputStream {
         if (!fill()) {
             return -1;
         }
-        int given = Math.min(count, length - position);
-        System.arraycopy(frame, position, target, offset, given);
-        position += given;
-        return given;
+        int copied = Math.min(count, length - position);
+        System.arraycopy(frame, position, target, offset, copied);
+        position += copied;
+        return copied;
     }
 
     /** Gzip asks this to find out whether another member follows. */
@@ -116,29 +116,29 @@ public final class DecryptingInputStream extends InputStream {
     }
 
     private void nextFrame() throws IOException {
-        if (ahead < 0) {
+        if (lookahead < 0) {
             throw new EOFException("the archive ends before its last frame");
         }
-        encrypted[0] = (byte) ahead;
+        encrypted[0] = (byte) lookahead;
         int count = 1 + source.readNBytes(encrypted, 1, encrypted.length - 1);
-        ahead = count == encrypted.length ? source.read() : -1;
-        boolean last = ahead < 0;
+        lookahead = count == encrypted.length ? source.read() : -1;
+        boolean last = lookahead < 0;
         Optional<Integer> decrypted = count < FrameCipher.TAG_BYTES
                 ? Optional.empty()
-                : cipher.decrypt(number, last, encrypted, count, frame);
+                : cipher.decrypt(frameNumber, last, encrypted, count, frame);
         if (decrypted.isEmpty()) {
-            throw new BackupInvalidException(archive, "frame " + number + " " + why(count, last));
+            throw new BackupInvalidException(archive, "frame " + frameNumber + " " + describeFailure(count, last));
         }
-        number++;
+        frameNumber++;
         position = 0;
         length = decrypted.get();
         ended = last;
     }
 
-    private String why(int count, boolean last) {
-        boolean whole = count >= FrameCipher.TAG_BYTES
-                && cipher.decrypt(number, !last, encrypted, count, frame).isPresent();
-        if (!whole) {
+    private String describeFailure(int count, boolean last) {
+        boolean intact = count >= FrameCipher.TAG_BYTES
+                && cipher.decrypt(frameNumber, !last, encrypted, count, frame).isPresent();
+        if (!intact) {
             return "is corrupt, incomplete, or in the wrong place";
         }
         return last

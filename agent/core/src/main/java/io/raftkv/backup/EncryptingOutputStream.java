@@ -14,7 +14,7 @@ final class EncryptingOutputStream extends OutputStream {
     private final byte[] frame = new byte[EncryptionHeader.FRAME_BYTES];
     private final byte[] encrypted = new byte[EncryptionHeader.FRAME_BYTES + FrameCipher.TAG_BYTES];
     private int length;
-    private long number;
+    private long frameNumber;
     private boolean finished;
 
     /** @param target should be buffered, because it gets many small writes */
@@ -45,16 +45,16 @@ final class EncryptingOutputStream extends OutputStream {
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
         int from = offset;
-        int left = count;
-        while (left > 0) {
+        int remaining = count;
+        while (remaining > 0) {
             if (length == frame.length) {
                 writeFrame(false);
             }
-            int taken = Math.min(left, frame.length - length);
-            System.arraycopy(bytes, from, frame, length, taken);
-            length += taken;
-            from += taken;
-            left -= taken;
+            int copied = Math.min(remaining, frame.length - length);
+            System.arraycopy(bytes, from, frame, length, copied);
+            length += copied;
+            from += copied;
+            remaining -= copied;
         }
     }
 
@@ -62,8 +62,8 @@ final class EncryptingOutputStream extends OutputStream {
         if (finished) {
             throw new IOException("nothing can follow the last frame");
         }
-        target.write(encrypted, 0, cipher.encrypt(number, last, frame, length, encrypted));
-        number++;
+        target.write(encrypted, 0, cipher.encrypt(frameNumber, last, frame, length, encrypted));
+        frameNumber++;
         length = 0;
     }
 

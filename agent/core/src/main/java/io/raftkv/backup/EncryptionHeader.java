@@ -20,7 +20,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
     static final int FORMAT_VERSION = 1;
     static final int FRAME_BYTES = 64 << 10;
     private static final byte[] MAGIC = "RKVBKENC".getBytes(StandardCharsets.US_ASCII);
-    private static final int CHECKSUM_AT = SIZE_BYTES - Integer.BYTES;
+    private static final int CHECKSUM_OFFSET = SIZE_BYTES - Integer.BYTES;
 
     byte[] encode() {
         ByteBuffer header = ByteBuffer.allocate(SIZE_BYTES);
@@ -34,7 +34,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
         return header.array();
     }
 
-    static boolean begins(byte[] start) {
+    static boolean hasMagic(byte[] start) {
         return start.length >= MAGIC.length && Arrays.equals(start, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
@@ -42,7 +42,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
     static Optional<EncryptionHeader> of(Path file) throws IOException {
         try (InputStream input = ArchiveInputStream.open(file)) {
             byte[] start = input.readNBytes(SIZE_BYTES);
-            return begins(start) ? Optional.of(decode(file, start)) : Optional.empty();
+            return hasMagic(start) ? Optional.of(decode(file, start)) : Optional.empty();
         }
     }
 
@@ -51,7 +51,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
             throw new BackupInvalidException(archive, "it is incomplete: it ends inside its header");
         }
         ByteBuffer header = ByteBuffer.wrap(bytes);
-        if (header.getInt(CHECKSUM_AT) != checksum(bytes)) {
+        if (header.getInt(CHECKSUM_OFFSET) != checksum(bytes)) {
             throw new BackupInvalidException(archive, "its encryption header is corrupt");
         }
         int version = header.getInt(MAGIC.length);
@@ -62,10 +62,11 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
                     "its encryption has format version " + version + ", but this binary supports only "
                             + FORMAT_VERSION);
         }
-        int keyAt = MAGIC.length + 2 * Integer.BYTES;
-        int saltAt = keyAt + BackupKey.ID_BYTES;
+        int keyOffset = MAGIC.length + 2 * Integer.BYTES;
+        int saltOffset = keyOffset + BackupKey.ID_BYTES;
         return new EncryptionHeader(
-                Arrays.copyOfRange(bytes, keyAt, saltAt), Arrays.copyOfRange(bytes, saltAt, saltAt + SALT_BYTES));
+                Arrays.copyOfRange(bytes, keyOffset, saltOffset),
+                Arrays.copyOfRange(bytes, saltOffset, saltOffset + SALT_BYTES));
     }
 
     String keyIdText() {
@@ -74,7 +75,7 @@ record EncryptionHeader(byte[] keyId, byte[] salt) {
 
     private static int checksum(byte[] header) {
         CRC32C crc = new CRC32C();
-        crc.update(header, 0, CHECKSUM_AT);
+        crc.update(header, 0, CHECKSUM_OFFSET);
         return (int) crc.getValue();
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 final class FileTreeWriter {
     private final Disk disk;
     private final Set<Path> directories = new LinkedHashSet<>();
-    private final BackgroundSync forcing = new BackgroundSync();
+    private final BackgroundSync backgroundSync = new BackgroundSync();
 
     FileTreeWriter(Disk disk) {
         this.disk = disk;
@@ -30,7 +30,7 @@ final class FileTreeWriter {
      * Waits for the last force, even after a failure, because nobody may write into a directory that is being deleted.
      */
     void await() throws IOException {
-        forcing.await();
+        backgroundSync.await();
     }
 
     /** When it returns, every file is on the disk under its name. */
@@ -63,14 +63,14 @@ final class FileTreeWriter {
         @Override
         public void close() throws IOException {
             try {
-                forcing.begin(() -> {
+                backgroundSync.start(() -> {
                     try (file) {
-                        file.force();
+                        file.sync();
                     }
                 });
-            } catch (IOException | RuntimeException ofTheOneBefore) {
+            } catch (IOException | RuntimeException previousSyncFailure) {
                 file.close();
-                throw ofTheOneBefore;
+                throw previousSyncFailure;
             }
         }
     }

@@ -16,13 +16,13 @@ import javax.crypto.spec.SecretKeySpec;
 final class FrameCipher {
     static final int TAG_BYTES = 16;
     private static final int NONCE_BYTES = 12;
-    private static final int NUMBER_AT = 3;
+    private static final int FRAME_NUMBER_OFFSET = 3;
 
     private final SecretKeySpec key;
     private final Cipher cipher;
 
     FrameCipher(BackupKey key, EncryptionHeader header) {
-        this.key = key.ofArchive(header.encode());
+        this.key = key.deriveArchiveKey(header.encode());
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
@@ -31,9 +31,9 @@ final class FrameCipher {
     }
 
     /** @return the bytes written into {@code target} */
-    int encrypt(long number, boolean last, byte[] frame, int length, byte[] target) {
+    int encrypt(long frameNumber, boolean last, byte[] frame, int length, byte[] target) {
         try {
-            cipher.init(Cipher.ENCRYPT_MODE, key, nonce(number, last));
+            cipher.init(Cipher.ENCRYPT_MODE, key, nonce(frameNumber, last));
             return cipher.doFinal(frame, 0, length, target, 0);
         } catch (GeneralSecurityException e) {
             throw new InvariantViolation("unexpected encryption failure", e);
@@ -41,9 +41,9 @@ final class FrameCipher {
     }
 
     /** @return the bytes written into {@code target}; empty if this is not the expected frame */
-    Optional<Integer> decrypt(long number, boolean last, byte[] frame, int length, byte[] target) {
+    Optional<Integer> decrypt(long frameNumber, boolean last, byte[] frame, int length, byte[] target) {
         try {
-            cipher.init(Cipher.DECRYPT_MODE, key, nonce(number, last));
+            cipher.init(Cipher.DECRYPT_MODE, key, nonce(frameNumber, last));
             return Optional.of(cipher.doFinal(frame, 0, length, target, 0));
         } catch (AEADBadTagException e) {
             return Optional.empty();
@@ -52,9 +52,9 @@ final class FrameCipher {
         }
     }
 
-    private static GCMParameterSpec nonce(long number, boolean last) {
+    private static GCMParameterSpec nonce(long frameNumber, boolean last) {
         ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
-        nonce.putLong(NUMBER_AT, number);
+        nonce.putLong(FRAME_NUMBER_OFFSET, frameNumber);
         nonce.put(NONCE_BYTES - 1, (byte) (last ? 1 : 0));
         return new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce.array());
     }

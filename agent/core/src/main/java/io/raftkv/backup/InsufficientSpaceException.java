@@ -17,7 +17,7 @@ public final class InsufficientSpaceException extends IOException {
     }
 
     /** Before an archive, or what it holds, is written into this directory. */
-    static void requireRoom(Disk disk, Path directory, long contentBytes) throws IOException {
+    static void requireSpace(Disk disk, Path directory, long contentBytes) throws IOException {
         long needed = contentBytes + OVERHEAD_BYTES;
         long usable = disk.usableBytes(directory);
         if (usable < needed) {

@@ -24,13 +24,13 @@ import java.util.stream.Collectors;
 /** An archive made by {@link BackupWriter}: its manifest comes first and names every other file. */
 final class NativeArchiveVerifier {
     private final Path archive;
-    private final String top;
+    private final String root;
     private final BackupManifest manifest;
     private final Map<String, BackupFileEntry> missing;
 
-    private NativeArchiveVerifier(Path archive, String top, BackupManifest manifest) {
+    private NativeArchiveVerifier(Path archive, String root, BackupManifest manifest) {
         this.archive = archive;
-        this.top = top;
+        this.root = root;
         this.manifest = manifest;
         this.missing = new HashMap<>(
                 manifest.files().stream().collect(Collectors.toMap(BackupFileEntry::path, Function.identity())));
@@ -67,30 +67,30 @@ final class NativeArchiveVerifier {
     }
 
     /** Where its files lie in the archive, with a slash at the end. */
-    String top() {
-        return top;
+    String root() {
+        return root;
     }
 
     /** Where a file of it lies in a data directory. */
-    String below(TarEntry entry) {
-        return entry.path().substring(top.length());
+    String relativePath(TarEntry entry) {
+        return entry.path().substring(root.length());
     }
 
     /** Before a byte of it is unpacked. */
     void requireExpected(TarEntry entry) throws BackupInvalidException {
-        BackupFileEntry expected = entry.path().startsWith(top) ? missing.get(below(entry)) : null;
+        BackupFileEntry expected = entry.path().startsWith(root) ? missing.get(relativePath(entry)) : null;
         if (expected == null) {
-            throw refused(entry.path() + " is not in the manifest");
+            throw invalid(entry.path() + " is not in the manifest");
         }
         if (expected.sizeBytes() != entry.sizeBytes()) {
-            throw refused(entry.path() + " has " + entry.sizeBytes() + " bytes instead of " + expected.sizeBytes());
+            throw invalid(entry.path() + " has " + entry.sizeBytes() + " bytes instead of " + expected.sizeBytes());
         }
     }
 
-    void requireSame(TarEntry entry, String sha256) throws BackupInvalidException {
-        BackupFileEntry expected = missing.remove(below(entry));
+    void requireDigest(TarEntry entry, String sha256) throws BackupInvalidException {
+        BackupFileEntry expected = missing.remove(relativePath(entry));
         if (!expected.sha256().equals(sha256)) {
-            throw refused(entry.path() + " is corrupt: its SHA-256 differs from the manifest");
+            throw invalid(entry.path() + " is corrupt: its SHA-256 differs from the manifest");
         }
     }
 
@@ -109,18 +109,18 @@ final class NativeArchiveVerifier {
      * @param snapshotManifest its content, {@code null} when there was none
      * @param segments directory where the log lies now
      */
-    VerifiedBackup conclude(Disk disk, byte[] snapshotManifest, Path segments) throws IOException {
+    VerifiedBackup finish(Disk disk, byte[] snapshotManifest, Path segments) throws IOException {
         if (!missing.isEmpty()) {
-            throw refused(missing.keySet().stream().sorted().findFirst().orElseThrow() + " is missing");
+            throw invalid(missing.keySet().stream().sorted().findFirst().orElseThrow() + " is missing");
         }
         Optional<SnapshotManifest> snapshot =
-                manifest.standsAlone() ? Optional.of(snapshot(snapshotManifest)) : Optional.empty();
+                manifest.hasSnapshot() ? Optional.of(snapshot(snapshotManifest)) : Optional.empty();
         WalReport log =
                 new WalScanner(disk, segments).expecting(manifest.clusterId()).run();
         requireLog(log);
         requireEpochAndTime(log, snapshot);
         List<ArchivedFile> files = manifest.files().stream()
-                .map(file -> new ArchivedFile(top + file.path(), file))
+                .map(file -> new ArchivedFile(root + file.path(), file))
                 .toList();
         return new VerifiedBackup(
                 archive,
@@ -138,7 +138,7 @@ final class NativeArchiveVerifier {
 
     private SnapshotManifest snapshot(byte[] json) throws BackupInvalidException {
         if (json == null) {
-            throw refused("it has no " + snapshotManifest());
+            throw invalid("it has no " + snapshotManifest());
         }
         SnapshotManifest snapshot = decode(json);
         boolean sameState =
@@ -146,7 +146,7 @@ final class NativeArchiveVerifier {
         if (!snapshot.position().equals(manifest.follows())
                 || !snapshot.clusterId().equals(manifest.clusterId())
                 || manifest.describesSnapshot() && !sameState) {
-            throw refused("its manifest does not match the manifest of its snapshot");
+            throw invalid("its manifest does not match the manifest of its snapshot");
         }
         requireFiles(snapshot, snapshotDirectory());
         return snapshot;
@@ -156,7 +156,7 @@ final class NativeArchiveVerifier {
         try {
             return ManifestFile.decode(archive, json);
         } catch (SnapshotInvalidException e) {
-            throw refused("its snapshot is not valid: " + e.reason());
+            throw invalid("its snapshot is not valid: " + e.reason());
         }
     }
 
@@ -176,28 +176,28 @@ final class NativeArchiveVerifier {
             if (file == null
                     || file.sizeBytes() != inner.sizeBytes()
                     || !file.sha256().equals(inner.sha256())) {
-                throw refused("its snapshot needs " + inner.name() + ", which is missing or different");
+                throw invalid("its snapshot needs " + inner.name() + ", which is missing or different");
             }
         }
         if (!outer.isEmpty()) {
-            throw refused(outer.keySet().iterator().next() + " belongs to no snapshot");
+            throw invalid(outer.keySet().iterator().next() + " belongs to no snapshot");
         }
     }
 
     private void requireLog(WalReport log) throws BackupInvalidException {
         if (!(log.verdict() instanceof WalVerdict.Whole)) {
-            throw refused("its log is not intact: " + log.verdict().describe());
+            throw invalid("its log is not intact: " + log.verdict().describe());
         }
         LogPosition before = manifest.follows();
         if (log.segments().isEmpty()) {
             if (!manifest.last().equals(before)) {
-                throw refused("it has no log, but its manifest says that it ends at " + manifest.last());
+                throw invalid("it has no log, but its manifest says that it ends at " + manifest.last());
             }
             return;
         }
         boolean follows = log.firstIndex() == before.index() + 1 && log.termBefore() == before.term();
         if (!follows || !new LogPosition(log.lastTerm(), log.lastIndex()).equals(manifest.last())) {
-            throw refused(
+            throw invalid(
                     "its log has entries " + log.firstIndex() + " to " + log.lastIndex() + ", but its manifest says "
                             + (before.index() + 1) + " to " + manifest.last().index());
         }
@@ -211,22 +211,22 @@ final class NativeArchiveVerifier {
         long last =
                 segments.isEmpty() ? first : segments.get(segments.size() - 1).epoch();
         // An incremental archive has one epoch; a snapshot may have founded the next one, and a whole log has them all.
-        boolean continues = snapshot.isEmpty() && manifest.follows().index() > 0;
-        if (Math.max(first, last) != manifest.epoch() || continues && first != last) {
-            throw refused("its entries are from epochs " + first + " to " + last + ", but its manifest says "
+        boolean incremental = snapshot.isEmpty() && manifest.follows().index() > 0;
+        if (Math.max(first, last) != manifest.epoch() || incremental && first != last) {
+            throw invalid("its entries are from epochs " + first + " to " + last + ", but its manifest says "
                     + manifest.epoch());
         }
         long stamp = Math.max(snapshot.map(SnapshotManifest::stampMillis).orElse(0L), log.lastStampMillis());
         // Alone, the log of a continuation may have lower stamps than the state, whose time never goes back.
-        boolean possible =
+        boolean consistent =
                 snapshot.isPresent() ? stamp == manifest.lastStampMillis() : stamp <= manifest.lastStampMillis();
-        if (!possible) {
-            throw refused("its last entry is from " + Instant.ofEpochMilli(stamp) + ", but its manifest says "
+        if (!consistent) {
+            throw invalid("its last entry is from " + Instant.ofEpochMilli(stamp) + ", but its manifest says "
                     + Instant.ofEpochMilli(manifest.lastStampMillis()));
         }
     }
 
-    private BackupInvalidException refused(String reason) {
+    private BackupInvalidException invalid(String reason) {
         return new BackupInvalidException(archive, reason);
     }
 }

@@ -35,23 +35,23 @@ final class PlainTarVerifier {
 
     private final Disk disk;
     private final Path archive;
-    private final ArchiveScan seen;
+    private final ArchiveScan scanned;
     private final List<String> warnings = new ArrayList<>();
     private long highestUnusable = -1;
 
-    PlainTarVerifier(Disk disk, Path archive, ArchiveScan seen) {
+    PlainTarVerifier(Disk disk, Path archive, ArchiveScan scanned) {
         this.disk = disk;
         this.archive = archive;
-        this.seen = seen;
+        this.scanned = scanned;
     }
 
-    VerifiedBackup conclude() throws IOException {
+    VerifiedBackup finish() throws IOException {
         Candidate chosen = highest(candidates());
         List<ArchivedFile> files = snapshotFiles(chosen);
-        WalReport log = new WalScanner(disk, seen.segmentsOf(chosen.root()))
+        WalReport log = new WalScanner(disk, scanned.segmentsOf(chosen.root()))
                 .expecting(chosen.manifest().clusterId())
                 .run();
-        boolean usesLog = follows(log, chosen.manifest());
+        boolean usesLog = continuesSnapshot(log, chosen.manifest());
         if (usesLog) {
             for (SegmentInfo segment : log.segments()) {
                 String name = segment.file().getFileName().toString();
@@ -61,7 +61,7 @@ final class PlainTarVerifier {
         SnapshotManifest snapshot = chosen.manifest();
         LogPosition last = usesLog ? new LogPosition(log.lastTerm(), log.lastIndex()) : snapshot.position();
         if (last.index() < highestUnusable) {
-            throw refused(warnings.get(0));
+            throw invalid(warnings.get(0));
         }
         return new VerifiedBackup(
                 archive,
@@ -81,7 +81,7 @@ final class PlainTarVerifier {
     private List<Candidate> candidates() throws BackupInvalidException {
         TreeMap<String, List<Candidate>> roots =
                 new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
-        for (Map.Entry<String, byte[]> manifest : seen.manifests().entrySet()) {
+        for (Map.Entry<String, byte[]> manifest : scanned.manifests().entrySet()) {
             Matcher matcher = SNAPSHOT_MANIFEST.matcher(manifest.getKey());
             if (matcher.matches()) {
                 candidate(matcher, manifest.getValue())
@@ -90,14 +90,14 @@ final class PlainTarVerifier {
             }
         }
         if (roots.isEmpty()) {
-            throw refused(
+            throw invalid(
                     warnings.isEmpty()
                             ? "it contains no snapshot"
                             : "it contains no usable snapshot: " + warnings.get(0));
         }
         List<String> names = new ArrayList<>(roots.keySet());
         if (names.size() > 1 && depth(names.get(0)) == depth(names.get(1))) {
-            throw refused("it contains two data directories, " + names.get(0) + " and " + names.get(1));
+            throw invalid("it contains two data directories, " + names.get(0) + " and " + names.get(1));
         }
         return roots.get(names.get(0));
     }
@@ -133,7 +133,7 @@ final class PlainTarVerifier {
 
     private void requireFiles(String directory, SnapshotManifest manifest) throws SnapshotInvalidException {
         for (SnapshotFileEntry file : manifest.files()) {
-            ScannedArchiveFile found = seen.files().get(directory + file.name());
+            ScannedArchiveFile found = scanned.files().get(directory + file.name());
             if (found == null) {
                 throw new SnapshotInvalidException(archive, "file " + file.name() + " is missing");
             }
@@ -151,25 +151,26 @@ final class PlainTarVerifier {
 
     private List<ArchivedFile> snapshotFiles(Candidate chosen) throws BackupInvalidException {
         List<ArchivedFile> files = new ArrayList<>();
-        String below = chosen.directory().substring(chosen.root().length());
-        files.add(archived(chosen.root(), below + SnapshotManifest.FILE_NAME));
+        String relativePath = chosen.directory().substring(chosen.root().length());
+        files.add(archived(chosen.root(), relativePath + SnapshotManifest.FILE_NAME));
         for (SnapshotFileEntry file : chosen.manifest().files()) {
-            files.add(archived(chosen.root(), below + file.name()));
+            files.add(archived(chosen.root(), relativePath + file.name()));
         }
         if (files.stream().map(ArchivedFile::pathInArchive).distinct().count() < files.size()) {
-            throw refused("two files of " + chosen.directory() + " are links to the same one");
+            throw invalid("two files of " + chosen.directory() + " are links to the same one");
         }
         return files;
     }
 
-    private ArchivedFile archived(String root, String below) {
-        ScannedArchiveFile found = seen.files().get(root + below);
+    private ArchivedFile archived(String root, String relativePath) {
+        ScannedArchiveFile found = scanned.files().get(root + relativePath);
         return new ArchivedFile(
-                seen.content(root + below), new BackupFileEntry(below, found.sizeBytes(), found.sha256()));
+                scanned.content(root + relativePath),
+                new BackupFileEntry(relativePath, found.sizeBytes(), found.sha256()));
     }
 
     /** Whether the log brings entries after the snapshot, without a gap and of the same history. */
-    private boolean follows(WalReport log, SnapshotManifest snapshot) throws IOException {
+    private boolean continuesSnapshot(WalReport log, SnapshotManifest snapshot) throws IOException {
         if (log.verdict() instanceof WalVerdict.Fault fault) {
             warnings.add("the log is not used: " + fault.describe());
             return false;
@@ -216,7 +217,7 @@ final class PlainTarVerifier {
         return term[0];
     }
 
-    private BackupInvalidException refused(String reason) {
+    private BackupInvalidException invalid(String reason) {
         return new BackupInvalidException(archive, reason);
     }
 }

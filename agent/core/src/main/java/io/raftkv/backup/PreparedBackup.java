@@ -51,8 +51,8 @@ public final class PreparedBackup implements BackupContent {
      */
     public static PreparedBackup of(Disk disk, BackupSource source, Instant created) throws IOException {
         BackupBase base = BackupBase.of(disk, source.start());
-        boolean continues = base.parent().isPresent() && base.position().index() > 0;
-        if (continues) {
+        boolean incremental = base.parent().isPresent() && base.position().index() > 0;
+        if (incremental) {
             requireContinuable(disk, source, (BackupStart.Continuation) source.start());
         }
         ArchivedState end = source.end().index() > base.position().index()
@@ -60,7 +60,7 @@ public final class PreparedBackup implements BackupContent {
                 : base.state().orElse(source.end());
         SegmentDigester segments = new SegmentDigester();
         ExportedLog log = export(disk, source, base.clusterId(), base.position(), segments);
-        if (continues && log.epoch() > base.epoch()) {
+        if (incremental && log.epoch() > base.epoch()) {
             throw new BackupInvalidException(source.walDirectory(), "its log continues in epoch " + log.epoch());
         }
         List<BackupFileEntry> files = new ArrayList<>(base.files());
@@ -113,7 +113,7 @@ public final class PreparedBackup implements BackupContent {
 
     /** The top directory inside the archive, and its usual name without the suffix. */
     public String name() {
-        return BackupWriter.topName(created);
+        return BackupWriter.rootDirectoryName(created);
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class PreparedBackup implements BackupContent {
     @Override
     public void writeTo(OutputStream target, BackupProgress progress) throws IOException {
         TarWriter tar = new TarWriter(target, name(), created, manifest.sizeBytes(), progress);
-        tar.manifest(BackupManifestCodec.encode(manifest));
+        tar.writeManifest(BackupManifestCodec.encode(manifest));
         List<BackupFileEntry> segments = new ArrayList<>();
         for (BackupFileEntry file : manifest.files()) {
             if (file.isSegment()) {
@@ -227,7 +227,7 @@ public final class PreparedBackup implements BackupContent {
         /** Headers are too small for deflate, so they are collected; flushed before the level changes. */
         private final OutputStream tar;
 
-        private final String top;
+        private final String root;
         private final Instant created;
         private final BackupProgress progress;
         private final long totalBytes;
@@ -240,19 +240,19 @@ public final class PreparedBackup implements BackupContent {
         private long entryBytes;
 
         /** @param totalBytes of all files, for the progress */
-        TarWriter(OutputStream target, String top, Instant created, long totalBytes, BackupProgress progress) {
+        TarWriter(OutputStream target, String root, Instant created, long totalBytes, BackupProgress progress) {
             this.compressed = new MultiMemberGzipStream(target);
             this.tar = new BufferedOutputStream(compressed, BUFFER_BYTES);
-            this.top = top;
+            this.root = root;
             this.created = created;
             this.totalBytes = totalBytes;
             this.progress = progress;
         }
 
-        void manifest(byte[] encoded) throws IOException {
+        void writeManifest(byte[] encoded) throws IOException {
             compressed.level(LEVEL_FAST);
             directory("");
-            tar.write(TarHeader.file(top + "/" + BackupManifest.FILE_NAME, encoded.length, created));
+            tar.write(TarHeader.file(root + "/" + BackupManifest.FILE_NAME, encoded.length, created));
             tar.write(encoded);
             pad(encoded.length);
         }
@@ -272,11 +272,11 @@ public final class PreparedBackup implements BackupContent {
 
         void begin(BackupFileEntry file) throws IOException {
             if (!file.isSegment()) {
-                snapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
+                writeSnapshotDirectories(file.path().substring(0, file.path().lastIndexOf('/') + 1));
             }
             tar.flush();
-            compressed.level(BackupWriter.isTable(file.path()) ? LEVEL_STORED : LEVEL_FAST);
-            tar.write(TarHeader.file(top + "/" + file.path(), file.sizeBytes(), created));
+            compressed.level(BackupWriter.isSstFile(file.path()) ? LEVEL_STORED : LEVEL_FAST);
+            tar.write(TarHeader.file(root + "/" + file.path(), file.sizeBytes(), created));
             entry = file;
             digest = new Sha256();
             entryBytes = 0;
@@ -295,8 +295,8 @@ public final class PreparedBackup implements BackupContent {
         }
 
         /** @param content where it came from, for the message */
-        void end(Path content, boolean wholeRead) throws IOException {
-            if (!wholeRead || entryBytes != entry.sizeBytes() || !digest.hex().equals(entry.sha256())) {
+        void end(Path content, boolean fullyRead) throws IOException {
+            if (!fullyRead || entryBytes != entry.sizeBytes() || !digest.hex().equals(entry.sha256())) {
                 throw new BackupInvalidException(
                         content,
                         "its content differs from the manifest: it is corrupt, or was changed while it"
@@ -305,7 +305,7 @@ public final class PreparedBackup implements BackupContent {
             pad(entryBytes);
         }
 
-        private void snapshotDirectories(String directory) throws IOException {
+        private void writeSnapshotDirectories(String directory) throws IOException {
             if (!snapshotDirectory.equals(directory)) {
                 directory("snapshots/");
                 directory(directory);
@@ -314,7 +314,7 @@ public final class PreparedBackup implements BackupContent {
         }
 
         private void directory(String path) throws IOException {
-            tar.write(TarHeader.directory(top + "/" + path, created));
+            tar.write(TarHeader.directory(root + "/" + path, created));
         }
 
         private void pad(long sizeBytes) throws IOException {

@@ -49,7 +49,7 @@ public final class RestorePointSearch {
                 chain.add(backup);
             }
             verified.add(backup);
-            Optional<EntrySearch.Match> found = search.found(backup);
+            Optional<EntrySearch.Match> found = search.result(backup);
             if (found.isPresent()) {
                 if (verified.size() > 1 && found.get().position().equals(backup.follows())) {
                     verified.remove(backup); // it only showed that nothing comes between
@@ -86,7 +86,7 @@ public final class RestorePointSearch {
         private final RestoreTarget target;
         private final long stampBefore;
         private Match last;
-        private boolean beyond;
+        private boolean pastTarget;
 
         /** @param stampBefore leader's time at the end of the archive that this one continues; 0 for the first */
         EntrySearch(Disk disk, RestoreTarget target, long stampBefore) {
@@ -96,7 +96,7 @@ public final class RestorePointSearch {
         }
 
         /** Empty if the target is outside, or after the end. Then the next archive may have it. */
-        Optional<Match> found(VerifiedBackup backup) {
+        Optional<Match> result(VerifiedBackup backup) {
             if (target instanceof RestoreTarget.AtIndex at) {
                 Match start = start(backup);
                 Match end = new Match(backup.last(), Math.max(start.stampMillis(), backup.lastStampMillis()));
@@ -123,17 +123,19 @@ public final class RestorePointSearch {
                     && target.isPassedBy(backup.last().index(), backup.lastStampMillis());
             if (inside) {
                 last = start;
-                new WalScanner(disk, log).upTo(backup.last().index()).run((entry, file, offset, length) -> look(entry));
+                new WalScanner(disk, log)
+                        .upTo(backup.last().index())
+                        .run((entry, file, offset, length) -> visit(entry));
             }
         }
 
-        private void look(WalEntry entry) {
-            if (beyond || entry.index() <= last.position().index()) {
+        private void visit(WalEntry entry) {
+            if (pastTarget || entry.index() <= last.position().index()) {
                 return;
             }
             long stampMillis = Math.max(last.stampMillis(), entry.stampMillis());
             if (target.isPassedBy(entry.index(), stampMillis)) {
-                beyond = true;
+                pastTarget = true;
             } else {
                 last = new Match(new LogPosition(entry.term(), entry.index()), stampMillis);
             }

@@ -29,15 +29,15 @@ public final class StagedArchive implements Closeable {
     /** Removes what earlier runs left, those of versions 1.0.0 and 1.1.0 too. */
     public static StagedArchive of(Disk disk, Path archive) throws IOException {
         String name = archive.getFileName().toString();
-        Pattern left = Pattern.compile(
+        Pattern leftoverPattern = Pattern.compile(
                 "\\.{1,2}" + Pattern.quote(name) + "\\.(unverified|(unverified\\.)?[0-9a-f]{8}\\" + SUFFIX + ")");
         for (Path each : disk.list(archive.toAbsolutePath().getParent())) {
-            if (left.matcher(each.getFileName().toString()).matches()) {
+            if (leftoverPattern.matcher(each.getFileName().toString()).matches()) {
                 Files.deleteIfExists(each);
             }
         }
-        String run = UUID.randomUUID().toString().substring(0, 8);
-        return new StagedArchive(disk, archive, archive.resolveSibling("." + name + "." + run + SUFFIX));
+        String runId = UUID.randomUUID().toString().substring(0, 8);
+        return new StagedArchive(disk, archive, archive.resolveSibling("." + name + "." + runId + SUFFIX));
     }
 
     /** To be written. */

@@ -36,18 +36,18 @@ public final class TarHeader {
         Check.argument(encodedName.length <= NAME_BYTES, "a name too long for an archive: %s", name);
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         block.put(encodedName).position(NAME_BYTES);
-        number(block, mode, 8);
-        number(block, OWNER, 8);
-        number(block, OWNER, 8);
-        number(block, sizeBytes, 12);
-        number(block, modified.getEpochSecond(), 12);
+        putNumber(block, mode, 8);
+        putNumber(block, OWNER, 8);
+        putNumber(block, OWNER, 8);
+        putNumber(block, sizeBytes, 12);
+        putNumber(block, modified.getEpochSecond(), 12);
         block.position(CHECKSUM_OFFSET + CHECKSUM_BYTES);
         block.put((byte) type).position(257);
         block.put("ustar\00000".getBytes(StandardCharsets.US_ASCII)).position(329);
         // No device.
-        number(block, 0, 8);
-        number(block, 0, 8);
-        octal(block.position(CHECKSUM_OFFSET), checksum(block.array()), CHECKSUM_BYTES - 2);
+        putNumber(block, 0, 8);
+        putNumber(block, 0, 8);
+        putOctal(block.position(CHECKSUM_OFFSET), checksum(block.array()), CHECKSUM_BYTES - 2);
         block.put((byte) 0).put((byte) ' ');
         return block.array();
     }
@@ -55,9 +55,9 @@ public final class TarHeader {
     /**
      * Octal digits, or, from 8 GiB on, a big-endian number with the top bit set, which GNU, BSD and Python read too.
      */
-    private static void number(ByteBuffer block, long value, int length) {
+    private static void putNumber(ByteBuffer block, long value, int length) {
         if (value >>> 3 * (length - 1) == 0) {
-            octal(block, value, length - 1);
+            putOctal(block, value, length - 1);
             block.put((byte) ' ');
         } else {
             block.put((byte) 0x80).position(block.position() + length - 1 - Long.BYTES);
@@ -65,7 +65,7 @@ public final class TarHeader {
         }
     }
 
-    private static void octal(ByteBuffer block, long value, int digits) {
+    private static void putOctal(ByteBuffer block, long value, int digits) {
         for (int shift = 3 * (digits - 1); shift >= 0; shift -= 3) {
             block.put((byte) ('0' + (value >>> shift & 7)));
         }
@@ -75,8 +75,8 @@ public final class TarHeader {
     static long checksum(byte[] block) {
         long sum = 0;
         for (int at = 0; at < BLOCK_BYTES; at++) {
-            boolean own = at >= CHECKSUM_OFFSET && at < CHECKSUM_OFFSET + CHECKSUM_BYTES;
-            sum += own ? ' ' : block[at] & 0xff;
+            boolean inChecksumField = at >= CHECKSUM_OFFSET && at < CHECKSUM_OFFSET + CHECKSUM_BYTES;
+            sum += inChecksumField ? ' ' : block[at] & 0xff;
         }
         return sum;
     }

@@ -24,7 +24,7 @@ final class TarReader {
     private final Path archive;
     private final InputStream input;
     private final byte[] block = new byte[TarHeader.BLOCK_BYTES];
-    private long left;
+    private long remaining;
     private long padding;
 
     TarReader(Path archive, InputStream input) {
@@ -40,35 +40,35 @@ final class TarReader {
         while (true) {
             skipRest();
             if (!readBlock()) {
-                throw refused("it is incomplete: the tar end-of-archive marker is missing");
+                throw invalid("it is incomplete: the tar end-of-archive marker is missing");
             }
             if (isZero()) {
                 if (longName != null || longTarget != null || pax != PaxHeader.NONE) {
-                    throw refused("it ends with a header that has no entry");
+                    throw invalid("it ends with a header that has no entry");
                 }
-                requireNothingMore();
+                requireNoTrailingData();
                 return null;
             }
             requireChecksum();
-            long size = number(124, 12);
+            long size = parseNumber(124, 12);
             char type = (char) block[156];
             switch (type) {
                 case 'L' -> longName = text(metadata(size, LONG_NAME_BYTES_MAX));
                 case 'K' -> longTarget = text(metadata(size, LONG_NAME_BYTES_MAX));
                 case 'x' -> pax = PaxHeader.parse(archive, metadata(size, PAX_BYTES_MAX));
-                case 'g' -> requireHarmless(PaxHeader.parse(archive, metadata(size, PAX_BYTES_MAX)));
+                case 'g' -> requireNoOverrides(PaxHeader.parse(archive, metadata(size, PAX_BYTES_MAX)));
                 case '1' -> {
                     String name = pax.path().orElse(longName == null ? headerName() : longName);
                     String target = longTarget == null ? text(field(157, 100)) : longTarget;
                     if (size != 0) {
-                        throw refused("the link " + name + " has size " + size);
+                        throw invalid("the link " + name + " has size " + size);
                     }
                     return TarEntry.link(
-                            EntryPath.clean(archive, name), pax.linkPath().orElse(target));
+                            EntryPath.normalize(archive, name), pax.linkPath().orElse(target));
                 }
                 case '0', '\0', '5' -> {
                     if (longTarget != null || pax.linkPath().isPresent()) {
-                        throw refused("it has a link target header before an entry that is not a link");
+                        throw invalid("it has a link target header before an entry that is not a link");
                     }
                     String name = pax.path().orElse(longName == null ? headerName() : longName);
                     return entry(
@@ -77,7 +77,7 @@ final class TarReader {
                             pax.sizeBytes().orElse(size));
                 }
                 default ->
-                    throw refused("it contains an entry of type '" + printable(type) + "' named " + headerName()
+                    throw invalid("it contains an entry of type '" + printable(type) + "' named " + headerName()
                             + "; only files and directories are accepted");
             }
         }
@@ -85,61 +85,61 @@ final class TarReader {
 
     /** Reads content of the file that {@link #next} returned; -1 at its end. */
     int read(byte[] target) throws IOException {
-        if (left == 0) {
+        if (remaining == 0) {
             return -1;
         }
-        int count = input.read(target, 0, (int) Math.min(left, target.length));
+        int count = input.read(target, 0, (int) Math.min(remaining, target.length));
         if (count < 0) {
             throw new EOFException("the archive ends inside a file");
         }
-        left -= count;
+        remaining -= count;
         return count;
     }
 
     private TarEntry entry(String name, boolean directory, long size) throws BackupInvalidException {
         if (size < 0 || directory && size != 0) {
-            throw refused("entry " + name + " has size " + size);
+            throw invalid("entry " + name + " has size " + size);
         }
-        left = size;
+        remaining = size;
         padding = TarHeader.paddingBytes(size);
-        return new TarEntry(EntryPath.clean(archive, name), directory, size, Optional.empty());
+        return new TarEntry(EntryPath.normalize(archive, name), directory, size, Optional.empty());
     }
 
     private byte[] metadata(long size, int sizeMax) throws IOException {
         if (size < 0 || size > sizeMax) {
-            throw refused("it has a header of " + size + " bytes");
+            throw invalid("it has a header of " + size + " bytes");
         }
         byte[] content = input.readNBytes((int) size);
         if (content.length < size) {
             throw new EOFException("the archive ends inside a header");
         }
-        left = 0;
+        remaining = 0;
         padding = TarHeader.paddingBytes(size);
         return content;
     }
 
-    private void requireHarmless(PaxHeader global) throws BackupInvalidException {
+    private void requireNoOverrides(PaxHeader global) throws BackupInvalidException {
         if (global.path().isPresent()
                 || global.linkPath().isPresent()
                 || global.sizeBytes().isPresent()) {
-            throw refused("a global header renames or resizes files");
+            throw invalid("a global header renames or resizes files");
         }
     }
 
     private void skipRest() throws IOException {
         try {
-            input.skipNBytes(left + padding);
+            input.skipNBytes(remaining + padding);
         } catch (EOFException e) {
-            throw refused("it is incomplete: it ends inside a file");
+            throw invalid("it is incomplete: it ends inside a file");
         }
-        left = 0;
+        remaining = 0;
         padding = 0;
     }
 
     private boolean readBlock() throws IOException {
         int count = input.readNBytes(block, 0, TarHeader.BLOCK_BYTES);
         if (count != 0 && count != TarHeader.BLOCK_BYTES) {
-            throw refused("it is incomplete: it ends inside a header");
+            throw invalid("it is incomplete: it ends inside a header");
         }
         return count != 0;
     }
@@ -154,24 +154,24 @@ final class TarReader {
     }
 
     /** Reads to the end, so that the checksums of gzip are checked too. */
-    private void requireNothingMore() throws IOException {
+    private void requireNoTrailingData() throws IOException {
         while (readBlock()) {
             if (!isZero()) {
-                throw refused("there is extra data after the tar end-of-archive marker");
+                throw invalid("there is extra data after the tar end-of-archive marker");
             }
         }
     }
 
     private void requireChecksum() throws BackupInvalidException {
-        if (TarHeader.checksum(block) != number(TarHeader.CHECKSUM_OFFSET, TarHeader.CHECKSUM_BYTES)) {
-            throw refused("a header is corrupt");
+        if (TarHeader.checksum(block) != parseNumber(TarHeader.CHECKSUM_OFFSET, TarHeader.CHECKSUM_BYTES)) {
+            throw invalid("a header is corrupt");
         }
     }
 
     /** Octal digits, or, with the top bit set, a big-endian number as GNU tar writes what is too large for them. */
-    private long number(int offset, int length) throws BackupInvalidException {
+    private long parseNumber(int offset, int length) throws BackupInvalidException {
         if ((block[offset] & 0x80) != 0) {
-            return binary(offset, length);
+            return parseBinary(offset, length);
         }
         long value = 0;
         int at = offset;
@@ -182,16 +182,16 @@ final class TarReader {
             value = value << 3 | block[at] - '0';
         }
         if (at < offset + length && block[at] != 0 && block[at] != ' ') {
-            throw refused("a number in a header is corrupt");
+            throw invalid("a number in a header is corrupt");
         }
         return value;
     }
 
-    private long binary(int offset, int length) throws BackupInvalidException {
+    private long parseBinary(int offset, int length) throws BackupInvalidException {
         long value = block[offset] & 0x7f;
         for (int at = offset + 1; at < offset + length; at++) {
             if (value >>> 55 != 0) {
-                throw refused("a number in a header is too large");
+                throw invalid("a number in a header is too large");
             }
             value = value << 8 | block[at] & 0xff;
         }
@@ -220,7 +220,7 @@ final class TarReader {
                     .decode(ByteBuffer.wrap(bytes, 0, length))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw refused("a name is not UTF-8");
+            throw invalid("a name is not UTF-8");
         }
     }
 
@@ -228,7 +228,7 @@ final class TarReader {
         return type >= ' ' && type < 127 ? String.valueOf(type) : "\\" + (int) type;
     }
 
-    private BackupInvalidException refused(String reason) {
+    private BackupInvalidException invalid(String reason) {
         return new BackupInvalidException(archive, reason);
     }
 
@@ -246,11 +246,11 @@ final class TarReader {
                     space++;
                 }
                 if (space == at || space >= content.length || content[space] != ' ') {
-                    throw damaged(archive);
+                    throw corrupt(archive);
                 }
                 int end = at + Integer.parseInt(new String(content, at, space - at, StandardCharsets.US_ASCII));
                 if (end > content.length || end < space + 3 || content[end - 1] != '\n') {
-                    throw damaged(archive);
+                    throw corrupt(archive);
                 }
                 String record = new String(content, space + 1, end - space - 2, StandardCharsets.UTF_8);
                 header = header.with(archive, record);
@@ -262,7 +262,7 @@ final class TarReader {
         private PaxHeader with(Path archive, String record) throws BackupInvalidException {
             int equals = record.indexOf('=');
             if (equals < 1) {
-                throw damaged(archive);
+                throw corrupt(archive);
             }
             String key = record.substring(0, equals);
             String value = record.substring(equals + 1);
@@ -281,11 +281,11 @@ final class TarReader {
             try {
                 return Long.parseLong(value);
             } catch (NumberFormatException e) {
-                throw damaged(archive);
+                throw corrupt(archive);
             }
         }
 
-        private static BackupInvalidException damaged(Path archive) {
+        private static BackupInvalidException corrupt(Path archive) {
             return new BackupInvalidException(archive, "an extended header is corrupt");
         }
     }
@@ -298,38 +298,39 @@ final class TarReader {
         private EntryPath() {}
 
         /** @return the name without leading {@code ./} and trailing slash; empty for the top itself */
-        static String clean(Path archive, String name) throws BackupInvalidException {
+        static String normalize(Path archive, String name) throws BackupInvalidException {
             if (name.isEmpty() || name.length() > LENGTH_MAX) {
-                throw refused(archive, name, "is empty or too long");
+                throw invalid(archive, name, "is empty or too long");
             }
             if (name.startsWith("/")) {
-                throw refused(archive, name, "is absolute");
+                throw invalid(archive, name, "is absolute");
             }
             String trimmed = name.endsWith("/") ? name.substring(0, name.length() - 1) : name;
-            List<String> kept = new ArrayList<>();
+            List<String> components = new ArrayList<>();
             for (String component : trimmed.split("/", -1)) {
-                if (component.equals(".") && kept.isEmpty()) {
+                if (component.equals(".") && components.isEmpty()) {
                     continue;
                 }
-                requireHarmless(archive, name, component);
-                kept.add(component);
+                requireSafeComponent(archive, name, component);
+                components.add(component);
             }
-            return String.join("/", kept);
+            return String.join("/", components);
         }
 
-        private static void requireHarmless(Path archive, String name, String component) throws BackupInvalidException {
+        private static void requireSafeComponent(Path archive, String name, String component)
+                throws BackupInvalidException {
             if (component.equals("..") || component.equals(".") || component.isEmpty()) {
-                throw refused(archive, name, "has a component that is empty, '.' or '..'");
+                throw invalid(archive, name, "has a component that is empty, '.' or '..'");
             }
             if (component.length() > COMPONENT_LENGTH_MAX) {
-                throw refused(archive, name, "has a component that is too long");
+                throw invalid(archive, name, "has a component that is too long");
             }
             if (component.indexOf('\\') >= 0 || component.chars().anyMatch(Character::isISOControl)) {
-                throw refused(archive, name, "has a backslash or a control character");
+                throw invalid(archive, name, "has a backslash or a control character");
             }
         }
 
-        private static BackupInvalidException refused(Path archive, String name, String reason) {
+        private static BackupInvalidException invalid(Path archive, String name, String reason) {
             String shown = name.length() > 100 ? name.substring(0, 100) + "…" : name;
             String printable = shown.replaceAll("\\p{Cntrl}", "?");
             return new BackupInvalidException(archive, "the name \"" + printable + "\" " + reason);

@@ -40,7 +40,7 @@ public record VerifiedBackup(
     }
 
     /** Whether a restore needs no other archive. */
-    public boolean standsAlone() {
+    public boolean hasSnapshot() {
         return snapshot.isPresent();
     }
 

@@ -6,8 +6,8 @@ import java.util.List;
 /** One deterministic change to the state, as written to the log. */
 public sealed interface Command {
 
-    /** Calls the case of {@code cases} that fits: a new command compiles only when every reader handles it. */
-    <R> R accept(Visitor<R> cases);
+    /** Calls the case of {@code visitor} that fits: a new command compiles only when every reader handles it. */
+    <R> R accept(Visitor<R> visitor);
 
     /** Whether it is about keys that end or about sessions, which version 1 of the format cannot say. */
     default boolean isTimed() {
@@ -36,17 +36,17 @@ public sealed interface Command {
             conditions = List.copyOf(conditions);
             mutations = List.copyOf(mutations);
             Check.argument(!mutations.isEmpty() || !conditions.isEmpty(), "a write needs a mutation or a condition");
-            Check.argument(space == KeyNamespace.DATA || !Mutation.areTimed(mutations), "only client keys can expire");
+            Check.argument(space == KeyNamespace.DATA || !Mutation.anyTimed(mutations), "only client keys can expire");
         }
 
         @Override
         public boolean isTimed() {
-            return Mutation.areTimed(mutations);
+            return Mutation.anyTimed(mutations);
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) {
-            return cases.write(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.write(this);
         }
     }
 
@@ -60,7 +60,7 @@ public sealed interface Command {
      * 2^53, which is as far as many clients read a number of JSON exactly.
      */
     record OpenEpoch(long epoch) implements Command {
-        private static final long RAISED_BY_MIN = 1L << 32;
+        private static final long REVISION_BUMP_MIN = 1L << 32;
         private static final int REVISIONS_PER_SECOND_BITS = 21;
         /** Whoever made up an archive may have made up a higher one. */
         private static final long EPOCH_IN_SECONDS_MAX = 1L << 32;
@@ -75,8 +75,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) {
-            return cases.openEpoch(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.openEpoch(this);
         }
 
         /**
@@ -85,8 +85,8 @@ public sealed interface Command {
          * @param before where it stood; at most {@code Long.MAX_VALUE} - 2^32
          */
         public long revisionAfter(long before) {
-            long ofItsSecond = epoch <= EPOCH_IN_SECONDS_MAX ? epoch << REVISIONS_PER_SECOND_BITS : 0;
-            return Math.max(Math.addExact(before, RAISED_BY_MIN), ofItsSecond);
+            long epochBase = epoch <= EPOCH_IN_SECONDS_MAX ? epoch << REVISIONS_PER_SECOND_BITS : 0;
+            return Math.max(Math.addExact(before, REVISION_BUMP_MIN), epochBase);
         }
     }
 
@@ -101,8 +101,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) {
-            return cases.openSession(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.openSession(this);
         }
     }
 
@@ -121,8 +121,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) {
-            return cases.endSession(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.endSession(this);
         }
     }
 
@@ -136,8 +136,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) {
-            return cases.expire(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.expire(this);
         }
     }
 }

@@ -144,7 +144,7 @@ public final class CommandCodec {
         }
 
         private Command write() {
-            KeyNamespace space = KeyNamespace.ofCode(source.get());
+            KeyNamespace keyNamespace = KeyNamespace.ofCode(source.get());
             int conditionCount = count(KEYED_BYTES_MIN);
             List<Condition> conditions = new ArrayList<>(conditionCount);
             for (int i = 0; i < conditionCount; i++) {
@@ -155,7 +155,7 @@ public final class CommandCodec {
             for (int i = 0; i < mutationCount; i++) {
                 mutations.add(mutation());
             }
-            return new Command.Write(space, conditions, mutations);
+            return new Command.Write(keyNamespace, conditions, mutations);
         }
 
         private Condition condition() {
@@ -195,8 +195,9 @@ public final class CommandCodec {
             return count;
         }
 
-        private CommandFormatException unknown(String what, int kind) {
-            return new CommandFormatException("unknown " + what + " " + kind + " at byte " + (source.position() - 1));
+        private CommandFormatException unknown(String element, int kind) {
+            return new CommandFormatException(
+                    "unknown " + element + " " + kind + " at byte " + (source.position() - 1));
         }
     }
 
@@ -299,13 +300,14 @@ public final class CommandCodec {
         public Integer write(Command.Write write) {
             int size = 1 + 1 + COUNT_BYTES + COUNT_BYTES;
             for (Condition condition : write.conditions()) {
-                size = Math.addExact(size, 1 + sized(condition.key()));
+                size = Math.addExact(size, 1 + lengthPrefixedSize(condition.key()));
                 size += condition instanceof Condition.RevisionIs ? Long.BYTES : 0;
             }
             for (Mutation mutation : write.mutations()) {
-                size = Math.addExact(size, 1 + sized(mutation.key()));
+                size = Math.addExact(size, 1 + lengthPrefixedSize(mutation.key()));
                 if (mutation instanceof Mutation.Put put) {
-                    size = Math.addExact(size, sized(put.value()) + (put.lifetime() == null ? 0 : Long.BYTES));
+                    size = Math.addExact(
+                            size, lengthPrefixedSize(put.value()) + (put.lifetime() == null ? 0 : Long.BYTES));
                 }
             }
             return size;
@@ -318,7 +320,7 @@ public final class CommandCodec {
 
         @Override
         public Integer openSession(Command.OpenSession open) {
-            return 1 + Long.BYTES + sized(open.name()) + sized(open.by());
+            return 1 + Long.BYTES + lengthPrefixedSize(open.name()) + lengthPrefixedSize(open.by());
         }
 
         @Override
@@ -330,12 +332,12 @@ public final class CommandCodec {
         public Integer expire(Command.Expire expire) {
             int size = 1 + COUNT_BYTES;
             for (Condition.RevisionIs key : expire.keys()) {
-                size = Math.addExact(size, sized(key.key()) + Long.BYTES);
+                size = Math.addExact(size, lengthPrefixedSize(key.key()) + Long.BYTES);
             }
             return size;
         }
 
-        private static int sized(Bytes bytes) {
+        private static int lengthPrefixedSize(Bytes bytes) {
             return Math.addExact(COUNT_BYTES, bytes.length());
         }
     }

@@ -20,9 +20,9 @@ public enum KeyNamespace {
 
     /** @throws IllegalArgumentException for a number that no version of this format wrote */
     public static KeyNamespace ofCode(int code) {
-        for (KeyNamespace space : values()) {
-            if (space.code == code) {
-                return space;
+        for (KeyNamespace keyNamespace : values()) {
+            if (keyNamespace.code == code) {
+                return keyNamespace;
             }
         }
         throw new IllegalArgumentException("unknown key space " + code);

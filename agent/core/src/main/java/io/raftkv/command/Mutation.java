@@ -8,7 +8,7 @@ public sealed interface Mutation {
     Bytes key();
 
     /** Whether one of these puts a key with a lifetime. */
-    static boolean areTimed(List<Mutation> mutations) {
+    static boolean anyTimed(List<Mutation> mutations) {
         for (Mutation mutation : mutations) {
             if (mutation instanceof Put put && put.lifetime() != null) {
                 return true;

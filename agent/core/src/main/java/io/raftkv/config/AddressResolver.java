@@ -27,58 +27,58 @@ final class AddressResolver {
      * Where to listen. Debian writes {@code 127.0.1.1 node4} into /etc/hosts. Other members could not reach a node that
      * listens there, so a name that resolves to loopback, other than localhost, means all interfaces.
      */
-    ListenAddress listen(ConfigKey<ListenAddress> key) {
-        ListenAddress written = settings.value(key);
-        String name = written.host();
+    ListenAddress listenAddress(ConfigKey<ListenAddress> key) {
+        ListenAddress configured = settings.value(key);
+        String name = configured.host();
         if (WILDCARDS.contains(name)) {
-            return new ListenAddress("", written.port());
+            return new ListenAddress("", configured.port());
         }
-        if (isLiterallyLocal(name) || !host.isLoopback(name).orElse(false)) {
-            return written;
+        if (isLoopbackLiteral(name) || !host.isLoopback(name).orElse(false)) {
+            return configured;
         }
         warnings.add(
                 key.name() + ": " + name + " resolves to a loopback address on this machine (see /etc/hosts), which "
                         + "other nodes cannot reach: listening on all interfaces instead");
-        return new ListenAddress("", written.port());
+        return new ListenAddress("", configured.port());
     }
 
     /** {@code host:port} by which members know this node. */
     String advertisedRaft() {
-        Optional<ListenAddress> set = settings.optional(ConfigKeys.ADVERTISE_ADDR);
-        ListenAddress address = set.orElseGet(() -> settings.value(ConfigKeys.RAFT_ADDR));
-        if (set.isPresent() && (WILDCARDS.contains(address.host()) || address.port() == 0)) {
-            settings.problem(ConfigKeys.ADVERTISE_ADDR, "must be a host and a port that other nodes can reach");
+        Optional<ListenAddress> explicit = settings.optional(ConfigKeys.ADVERTISE_ADDR);
+        ListenAddress address = explicit.orElseGet(() -> settings.value(ConfigKeys.RAFT_ADDR));
+        if (explicit.isPresent() && (WILDCARDS.contains(address.host()) || address.port() == 0)) {
+            settings.addProblem(ConfigKeys.ADVERTISE_ADDR, "must be a host and a port that other nodes can reach");
         }
-        return named(address.host()) + ":" + address.port();
+        return hostOrDefault(address.host()) + ":" + address.port();
     }
 
     /** Base URL by which nodes and clients reach this node. */
     String advertisedHttp(ListenAddress httpAddr, String scheme) {
-        Optional<String> set = settings.optional(ConfigKeys.ADVERTISE_HTTP);
-        if (set.isPresent()) {
+        Optional<String> explicit = settings.optional(ConfigKeys.ADVERTISE_HTTP);
+        if (explicit.isPresent()) {
             try {
-                return JoinAddress.baseUrl(set.get(), scheme);
+                return JoinAddress.baseUrl(explicit.get(), scheme);
             } catch (IllegalArgumentException e) {
-                settings.problem(
+                settings.addProblem(
                         ConfigKeys.ADVERTISE_HTTP,
-                        "'" + set.get() + "' is not a URL such as http://node1:8080"
-                                + JoinAddress.aboutUnderscores(set.get()));
+                        "'" + explicit.get() + "' is not a URL such as http://node1:8080"
+                                + JoinAddress.underscoreHint(explicit.get()));
             }
         }
-        String written = settings.value(ConfigKeys.HTTP_ADDR).host();
-        String name = WILDCARDS.contains(written) ? hostOf(advertisedRaft()) : written;
+        String configured = settings.value(ConfigKeys.HTTP_ADDR).host();
+        String name = WILDCARDS.contains(configured) ? hostOf(advertisedRaft()) : configured;
         String url = scheme + "://" + name.toLowerCase(Locale.ROOT) + ":" + httpAddr.port();
         if (name.contains("_") && settings.value(ConfigKeys.RAFT_ENABLED)) {
             warnings.add("server.advertise_http is not set, and other nodes cannot reach this node at " + url
-                    + JoinAddress.aboutUnderscores(url));
+                    + JoinAddress.underscoreHint(url));
         }
         return url;
     }
 
     /** Base URLs of the members to ask for admission, without this node itself. */
-    List<String> join(String self, String nodeId, String scheme) {
+    List<String> joinUrls(String self, String nodeId, String scheme) {
         List<String> urls = new ArrayList<>();
-        Set<String> own = Set.copyOf(List.of(
+        Set<String> ownNames = Set.copyOf(List.of(
                 hostOf(self.substring(self.indexOf("://") + 3)),
                 nodeId.toLowerCase(Locale.ROOT),
                 host.name().toLowerCase(Locale.ROOT)));
@@ -87,26 +87,26 @@ final class AddressResolver {
             try {
                 String url = JoinAddress.baseUrl(element, scheme);
                 String authority = url.substring(url.indexOf("://") + 3);
-                boolean itself = authority.endsWith(":" + ownPort) && own.contains(hostOf(authority));
-                if (!itself && !urls.contains(url)) {
+                boolean isSelf = authority.endsWith(":" + ownPort) && ownNames.contains(hostOf(authority));
+                if (!isSelf && !urls.contains(url)) {
                     urls.add(url);
                 }
             } catch (IllegalArgumentException e) {
-                settings.problem(ConfigKeys.JOIN_ADDR, e.getMessage());
+                settings.addProblem(ConfigKeys.JOIN_ADDR, e.getMessage());
             }
         }
         return urls;
     }
 
-    private String named(String written) {
-        return WILDCARDS.contains(written) ? host.name() : written;
+    private String hostOrDefault(String configured) {
+        return WILDCARDS.contains(configured) ? host.name() : configured;
     }
 
     private static String hostOf(String authority) {
         return authority.substring(0, authority.lastIndexOf(':'));
     }
 
-    private static boolean isLiterallyLocal(String name) {
+    private static boolean isLoopbackLiteral(String name) {
         return name.equalsIgnoreCase("localhost") || name.startsWith("127.") || name.equals("[::1]");
     }
 
@@ -128,14 +128,14 @@ final class AddressResolver {
             try {
                 URI uri = new URI(url);
                 String path = uri.getPath() == null ? "" : uri.getPath().replaceFirst("/+$", "");
-                String written = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
-                boolean webScheme = written.equals("http") || written.equals("https");
+                String configured = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+                boolean webScheme = configured.equals("http") || configured.equals("https");
                 boolean plainHost = uri.getHost() != null && uri.getUserInfo() == null && uri.getQuery() == null;
                 boolean hasPort =
                         uri.getPort() > 0 && uri.getPort() <= PORT_MAX || uri.getPort() < 0 && text.contains("://");
                 if (webScheme && plainHost && hasPort && (path.isEmpty() || path.equals(JOIN_PATH))) {
-                    int port = uri.getPort() > 0 ? uri.getPort() : written.equals("https") ? 443 : 80;
-                    return written + "://" + uri.getHost().toLowerCase(Locale.ROOT) + ":" + port;
+                    int port = uri.getPort() > 0 ? uri.getPort() : configured.equals("https") ? 443 : 80;
+                    return configured + "://" + uri.getHost().toLowerCase(Locale.ROOT) + ":" + port;
                 }
             } catch (URISyntaxException e) {
                 throw new IllegalArgumentException(expected(text), e);
@@ -146,14 +146,14 @@ final class AddressResolver {
         private static String expected(String text) {
             return "'" + text
                     + "' is not an address such as http://node1:8080/cluster/join, http://node1:8080 or node1:8080"
-                    + aboutUnderscores(text);
+                    + underscoreHint(text);
         }
 
         /**
          * Containers have such names, but neither {@link URI} nor the agents' HTTP client takes them (RFC 1123, section
          * 2.1).
          */
-        static String aboutUnderscores(String url) {
+        static String underscoreHint(String url) {
             return HOST_WITH_UNDERSCORE.matcher(url).find()
                     ? "; a host name in a URL cannot contain an underscore: use another name for that"
                             + " host, such as its Docker Compose service name"

@@ -15,7 +15,7 @@ public record AgentConfig(
         AuditConfig audit) {
 
     /** Whether it takes only TLS on both ports, and wants credentials. */
-    public boolean isClosed() {
-        return !tls.takesPlain() && !raft.tls().takesPlain() && auth.enabled() && !auth.anonymousAdmin();
+    public boolean isSecured() {
+        return !tls.acceptsPlaintext() && !raft.tls().acceptsPlaintext() && auth.enabled() && !auth.anonymousAdmin();
     }
 }

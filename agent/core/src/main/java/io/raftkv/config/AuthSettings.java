@@ -30,27 +30,27 @@ record AuthSettings(Settings settings, List<String> warnings) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final String ALGORITHM = "HmacSHA256";
     private static final String PURPOSE = "raftkv cluster token, version 1";
-    private static final String CLOSE_IT = "; secure the cluster with: raftkvctl access enable";
+    private static final String SECURE_CLUSTER_HINT = "; secure the cluster with: raftkvctl access enable";
 
     AuthConfig read() {
         Optional<Secret> jwtSecret = secret(JWT_SECRET);
-        Optional<Secret> jwtSecretAlso = secret(JWT_SECRET_ALSO);
+        Optional<Secret> secondaryJwtSecret = secret(JWT_SECRET_ALSO);
         Optional<Secret> token = secret(CLUSTER_TOKEN);
-        Optional<Secret> tokenAlso = secret(CLUSTER_TOKEN_ALSO);
+        Optional<Secret> secondaryToken = secret(CLUSTER_TOKEN_ALSO);
         if (token.isEmpty()) {
-            token = jwtSecret.map(AuthSettings::clusterTokenOf);
-            tokenAlso = tokenAlso.or(() -> jwtSecretAlso.map(AuthSettings::clusterTokenOf));
+            token = jwtSecret.map(AuthSettings::deriveClusterToken);
+            secondaryToken = secondaryToken.or(() -> secondaryJwtSecret.map(AuthSettings::deriveClusterToken));
         }
         AuthConfig auth = new AuthConfig(
                 settings.value(AUTH_ENABLED),
                 settings.value(AUTH_ANONYMOUS).equals("admin"),
-                both(jwtSecret, jwtSecretAlso),
+                primaryAndSecondary(jwtSecret, secondaryJwtSecret),
                 settings.optional(JWT_AUDIENCE).filter(audience -> !audience.isBlank()),
-                both(token, tokenAlso),
+                primaryAndSecondary(token, secondaryToken),
                 settings.value(PUBLIC_STATS),
                 settings.value(ConfigKeys.PUBLIC_METRICS));
         if (auth.enabled() && !settings.isSet(JWT_SECRET)) {
-            settings.problem(
+            settings.addProblem(
                     AUTH_ENABLED,
                     "is true, but there is no JWT secret: set " + EnvironmentSettings.JWT_SECRET + " or "
                             + EnvironmentSettings.JWT_SECRET_FILE + ", at least 32 bytes");
@@ -58,48 +58,51 @@ record AuthSettings(Settings settings, List<String> warnings) {
         if (!auth.enabled()) {
             warnings.add(
                     "auth.enabled is false: anyone who can reach the HTTP port can read, write and change the cluster"
-                            + CLOSE_IT);
+                            + SECURE_CLUSTER_HINT);
             if (settings.isSet(AUTH_ANONYMOUS)) {
-                settings.problem(
+                settings.addProblem(
                         AUTH_ANONYMOUS, "is set, but auth.enabled is false: requests would not be authenticated");
             }
         } else if (auth.anonymousAdmin()) {
             warnings.add(
                     "auth.anonymous is admin: anyone who can reach the HTTP port can read, write and change the cluster"
-                            + CLOSE_IT);
+                            + SECURE_CLUSTER_HINT);
         }
         return auth;
     }
 
     /** The ways around access control that the other sections leave open. */
-    static List<String> gaps(AgentConfig config) {
-        List<String> gaps = new ArrayList<>();
-        TlsConfig members = config.raft().tls();
-        if (config.auth().enabled() && config.raft().enabled() && !members.enabled()) {
-            gaps.add(
+    static List<String> securityWarnings(AgentConfig config) {
+        List<String> securityWarnings = new ArrayList<>();
+        TlsConfig raftTls = config.raft().tls();
+        if (config.auth().enabled() && config.raft().enabled() && !raftTls.enabled()) {
+            securityWarnings.add(
                     "auth.enabled is true, but raft.tls.enabled is not: anyone who can reach the Raft port can read and"
                             + " write without a token");
         }
         if (config.auth().enabled() && !config.tls().enabled()) {
-            gaps.add("auth.enabled is true, but tls.enabled is not: anyone on the network can read the tokens");
+            securityWarnings.add(
+                    "auth.enabled is true, but tls.enabled is not: anyone on the network can read the tokens");
         }
-        if (config.tls().isChangingOver()) {
-            gaps.add("tls.plain is " + plain(config.tls()) + ": the HTTP port also accepts plaintext requests"
-                    + (config.tls().clientAuth() ? ", which have no client certificate" : "") + CLOSE_IT);
+        if (config.tls().isMigrating()) {
+            securityWarnings.add("tls.plain is " + plain(config.tls())
+                    + ": the HTTP port also accepts plaintext requests"
+                    + (config.tls().clientAuth() ? ", which have no client certificate" : "") + SECURE_CLUSTER_HINT);
         }
-        if (config.raft().enabled() && members.isChangingOver()) {
-            gaps.add("raft.tls.plain is " + plain(members) + ": anyone who can reach the Raft port can act as a member"
-                    + CLOSE_IT);
+        if (config.raft().enabled() && raftTls.isMigrating()) {
+            securityWarnings.add("raft.tls.plain is " + plain(raftTls)
+                    + ": anyone who can reach the Raft port can act as a member" + SECURE_CLUSTER_HINT);
         }
         if (config.raft().enabled()
-                && members.enabled()
+                && raftTls.enabled()
                 && config.raft().peerName().isEmpty()
                 && config.tls().clientAuth()
-                && !Collections.disjoint(authorities(members), authorities(config.tls()))) {
-            gaps.add("raft.tls.ca has a CA that also signs client certificates (tls.ca): any of those clients can"
-                    + " act as a member. Set raft.tls.peer_name to a name that only member certificates have");
+                && !Collections.disjoint(authorities(raftTls), authorities(config.tls()))) {
+            securityWarnings.add(
+                    "raft.tls.ca has a CA that also signs client certificates (tls.ca): any of those clients can"
+                            + " act as a member. Set raft.tls.peer_name to a name that only member certificates have");
         }
-        return gaps;
+        return securityWarnings;
     }
 
     private static String plain(TlsConfig tls) {
@@ -115,16 +118,16 @@ record AuthSettings(Settings settings, List<String> warnings) {
     }
 
     /** A second one without a first would be used, and is only to be accepted. */
-    private static List<Secret> both(Optional<Secret> used, Optional<Secret> also) {
-        return used.isEmpty()
+    private static List<Secret> primaryAndSecondary(Optional<Secret> primary, Optional<Secret> secondary) {
+        return primary.isEmpty()
                 ? List.of()
-                : Stream.concat(used.stream(), also.stream()).toList();
+                : Stream.concat(primary.stream(), secondary.stream()).toList();
     }
 
     private Optional<Secret> secret(ConfigKey<Secret> key) {
         Optional<Secret> secret = settings.optional(key);
         String text = secret.map(Secret::value).orElse("");
-        if (!ValueParsers.bare(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
+        if (!ValueParsers.unquote(text).equals(text) || text.startsWith(BYTE_ORDER_MARK)) {
             warnings.add(key.name()
                     + ": the quotes, whitespace or byte order mark around the value are part of the secret, as"
                     + " they were in version 1.0.0. If you remove them, do so on all nodes, because members must"
@@ -137,7 +140,7 @@ record AuthSettings(Settings settings, List<String> warnings) {
      * The token that agents show each other if none is configured. It is derived from the JWT secret, which all nodes
      * share, so a cluster with {@code auth.enabled} needs no second secret. The JWT secret cannot be computed from it.
      */
-    private static Secret clusterTokenOf(Secret jwtSecret) {
+    private static Secret deriveClusterToken(Secret jwtSecret) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(jwtSecret.value().getBytes(StandardCharsets.UTF_8), ALGORITHM));

@@ -43,10 +43,10 @@ public record ConfigFile(List<EffectiveSetting> settings, Set<String> notKnown, 
 
     /**
      * @param name for messages
-     * @param saved the file as it is, in any encoding that {@link TextFile} knows
+     * @param content the file as it is, in any encoding that {@link TextFile} knows
      */
-    public static ConfigFile read(String name, byte[] saved) {
-        return read(name, TextFile.reader(name, new ByteArrayInputStream(saved)));
+    public static ConfigFile read(String name, byte[] content) {
+        return read(name, TextFile.reader(name, new ByteArrayInputStream(content)));
     }
 
     /** @param name for messages */

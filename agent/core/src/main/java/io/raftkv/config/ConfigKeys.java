@@ -378,15 +378,15 @@ final class ConfigKeys {
         return List.copyOf(ALL);
     }
 
-    private static <T> ConfigKey<T> key(String name, String byDefault, ValueParser<T> parser, String meaning) {
-        return added(ConfigKey.of(name, byDefault, parser, meaning));
+    private static <T> ConfigKey<T> key(String name, String defaultText, ValueParser<T> parser, String meaning) {
+        return register(ConfigKey.of(name, defaultText, parser, meaning));
     }
 
     private static <T> ConfigKey<T> derived(String name, String shown, ValueParser<T> parser, String meaning) {
-        return added(ConfigKey.derived(name, shown, parser, meaning));
+        return register(ConfigKey.derived(name, shown, parser, meaning));
     }
 
-    private static <T> ConfigKey<T> added(ConfigKey<T> key) {
+    private static <T> ConfigKey<T> register(ConfigKey<T> key) {
         ALL.add(key);
         return key;
     }

@@ -23,7 +23,7 @@ public final class ConfigLoader {
     private final HostInfo host;
     private final List<ConfigProblem> problems = new ArrayList<>();
     /** What earlier versions took in another way than it was meant. */
-    private final List<ConfigProblem> doubts = new ArrayList<>();
+    private final List<ConfigProblem> ambiguities = new ArrayList<>();
 
     private final List<String> warnings = new ArrayList<>();
     private Settings settings;
@@ -42,11 +42,11 @@ public final class ConfigLoader {
      * serving after an update, with a warning.
      */
     public static LoadedConfig check(ConfigSources sources) throws InvalidConfigException {
-        return new ConfigLoader(new LocalHostInfo()).loaded(sources, true);
+        return new ConfigLoader(new LocalHostInfo()).resolve(sources, true);
     }
 
     static LoadedConfig load(ConfigSources sources, HostInfo host) throws InvalidConfigException {
-        return new ConfigLoader(host).loaded(sources, false);
+        return new ConfigLoader(host).resolve(sources, false);
     }
 
     /**
@@ -58,20 +58,20 @@ public final class ConfigLoader {
         ConfigLoader loader = new ConfigLoader(new LocalHostInfo());
         loader.read(sources);
         long bytes = loader.memoryBytes();
-        loader.refuseProblems();
+        loader.throwIfInvalid();
         return bytes;
     }
 
-    private LoadedConfig loaded(ConfigSources sources, boolean strict) throws InvalidConfigException {
+    private LoadedConfig resolve(ConfigSources sources, boolean strict) throws InvalidConfigException {
         Map<String, RawSetting> byKey = read(sources);
         AgentConfig config = config();
-        if (strict || !host.hasServed(config.storage().dataDir())) {
-            problems.addAll(doubts);
+        if (strict || !host.hasRaftState(config.storage().dataDir())) {
+            problems.addAll(ambiguities);
         }
-        doubts.forEach(doubt ->
-                warnings.add(doubt + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
-        refuseProblems();
-        warnings.addAll(AuthSettings.gaps(config));
+        ambiguities.forEach(ambiguity -> warnings.add(
+                ambiguity + ". Until you correct it, the value is interpreted as in versions 1.0 and 1.1"));
+        throwIfInvalid();
+        warnings.addAll(AuthSettings.securityWarnings(config));
         if (config.limits().rateLimitPerSecond() > 0
                 && config.raft().enabled()
                 && config.auth().clusterToken().isEmpty()) {
@@ -82,7 +82,7 @@ public final class ConfigLoader {
         return new LoadedConfig(
                 config,
                 warnings,
-                doubts.stream().map(ConfigProblem::toString).toList(),
+                ambiguities.stream().map(ConfigProblem::toString).toList(),
                 sources.file(),
                 EffectiveSettings.of(byKey, EffectiveSettings.derived(config)));
     }
@@ -90,35 +90,35 @@ public final class ConfigLoader {
     private Map<String, RawSetting> read(ConfigSources sources) {
         Map<String, RawSetting> byKey = new HashMap<>();
         sources.file().ifPresent(file -> byKey.putAll(YamlSettings.read(file, sources.environment(), problems)));
-        byKey.putAll(EnvironmentSettings.read(sources.environment(), problems, doubts));
+        byKey.putAll(EnvironmentSettings.read(sources.environment(), problems, ambiguities));
         byKey.putAll(flags(sources));
         settings = new Settings(byKey, problems);
-        doubtTildes(byKey);
-        doubtSizes(byKey);
+        checkTildePaths(byKey);
+        checkAmbiguousSizes(byKey);
         return byKey;
     }
 
     /** A service has no home directory that anybody means, so nothing is put in the place of a tilde. */
-    private void doubtTildes(Map<String, RawSetting> byKey) {
+    private void checkTildePaths(Map<String, RawSetting> byKey) {
         ConfigKeys.PATHS.forEach(key -> Optional.ofNullable(byKey.get(key.name()))
                 .filter(setting ->
                         setting.values().stream().anyMatch(path -> path.equals("~") || path.startsWith("~/")))
-                .ifPresent(setting -> doubts.add(new ConfigProblem(
+                .ifPresent(setting -> ambiguities.add(new ConfigProblem(
                         setting.origin(), key.name(), "~ is not the home directory here: write the full path"))));
     }
 
-    private void doubtSizes(Map<String, RawSetting> byKey) {
+    private void checkAmbiguousSizes(Map<String, RawSetting> byKey) {
         for (ConfigKey<?> key : ConfigKeys.all()) {
             RawSetting setting = byKey.get(key.name());
             if (setting != null && (key.isSize() || key == MEMORY)) {
                 setting.values().stream()
-                        .flatMap(size -> ValueParsers.twoMeanings(size).stream())
-                        .forEach(words -> doubts.add(new ConfigProblem(setting.origin(), key.name(), words)));
+                        .flatMap(size -> ValueParsers.ambiguityWarning(size).stream())
+                        .forEach(message -> ambiguities.add(new ConfigProblem(setting.origin(), key.name(), message)));
             }
         }
     }
 
-    private void refuseProblems() throws InvalidConfigException {
+    private void throwIfInvalid() throws InvalidConfigException {
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(problems.stream().distinct().toList());
         }
@@ -138,18 +138,18 @@ public final class ConfigLoader {
     }
 
     private AgentConfig config() {
-        AddressResolver addresses = new AddressResolver(settings, host, warnings);
+        AddressResolver addressResolver = new AddressResolver(settings, host, warnings);
         TlsConfig tls = TlsSettings.HTTP.read(settings);
         String scheme = tls.scheme();
-        ListenAddress httpAddr = addresses.listen(HTTP_ADDR);
-        String advertiseHttp = addresses.advertisedHttp(httpAddr, scheme);
+        ListenAddress httpAddr = addressResolver.listenAddress(HTTP_ADDR);
+        String advertiseHttp = addressResolver.advertisedHttp(httpAddr, scheme);
         StorageConfig storage = storage();
         return new AgentConfig(
                 new ServerConfig(httpAddr, advertiseHttp, names(), settings.value(IDLE_TIMEOUT)),
                 storage,
                 WalConfig.of(settings),
                 CacheConfig.of(settings),
-                raft(addresses, httpAddr, advertiseHttp, scheme),
+                raft(addressResolver, httpAddr, advertiseHttp, scheme),
                 new AuthSettings(settings, warnings).read(),
                 tls,
                 limits(),
@@ -164,7 +164,7 @@ public final class ConfigLoader {
                 .toList();
         names.stream()
                 .filter(name -> !name.matches("[a-z0-9._-]+|\\[[0-9a-f:]+]"))
-                .forEach(name -> settings.problem(
+                .forEach(name -> settings.addProblem(
                         ConfigKeys.NAMES, "'" + name + "' is not a host name: omit the scheme, port and wildcards"));
         return names;
     }
@@ -172,10 +172,11 @@ public final class ConfigLoader {
     private StorageConfig storage() {
         Path dataDir = settings.value(DATA_DIR).toAbsolutePath().normalize();
         if (dataDir.getParent() == null) {
-            settings.problem(DATA_DIR, "the root directory cannot be a data directory");
+            settings.addProblem(DATA_DIR, "the root directory cannot be a data directory");
         } else {
             checkWritable(dataDir);
-            settings.optional(DATA_DIR).ifPresent(set -> requireNoDataUnder(settings.written(DATA_DIR), dataDir));
+            settings.optional(DATA_DIR)
+                    .ifPresent(set -> requireNoDataAtLegacyPath(settings.written(DATA_DIR), dataDir));
         }
         return StorageConfig.of(settings, dataDir);
     }
@@ -184,11 +185,11 @@ public final class ConfigLoader {
      * Version 1.0.0 took quotes and line breaks around a variable for a part of the path. A node that now looked at the
      * right path would find nothing there, and start without its data.
      */
-    private void requireNoDataUnder(String written, Path dataDir) {
-        Path former = Path.of(written).toAbsolutePath().normalize();
-        if (!former.equals(dataDir) && Files.isDirectory(former)) {
-            String shown = former.toString().replace("\r", "\\r").replace("\n", "\\n");
-            settings.problem(
+    private void requireNoDataAtLegacyPath(String written, Path dataDir) {
+        Path legacyPath = Path.of(written).toAbsolutePath().normalize();
+        if (!legacyPath.equals(dataDir) && Files.isDirectory(legacyPath)) {
+            String shown = legacyPath.toString().replace("\r", "\\r").replace("\n", "\\n");
+            settings.addProblem(
                     DATA_DIR,
                     "version 1.0.0 kept the data of this node in " + shown
                             + ", because it treated quotes and whitespace around an environment variable's value"
@@ -203,7 +204,7 @@ public final class ConfigLoader {
             existing = existing.getParent();
         }
         if (!Files.isDirectory(existing)) {
-            settings.problem(DATA_DIR, existing + " is a file, not a directory: choose another data directory");
+            settings.addProblem(DATA_DIR, existing + " is a file, not a directory: choose another data directory");
         } else if (!Files.isWritable(existing)) {
             // The service may run as another user than the one who validates its configuration.
             warnings.add(DATA_DIR.name() + ": the user " + System.getProperty("user.name") + " cannot write to "
@@ -211,30 +212,31 @@ public final class ConfigLoader {
         }
     }
 
-    private RaftConfig raft(AddressResolver addresses, ListenAddress httpAddr, String advertiseHttp, String scheme) {
+    private RaftConfig raft(
+            AddressResolver addressResolver, ListenAddress httpAddr, String advertiseHttp, String scheme) {
         String nodeId = settings.optional(NODE_ID).orElseGet(this::hostAsNodeId);
-        ListenAddress listen = addresses.listen(RAFT_ADDR);
-        String advertised = addresses.advertisedRaft();
+        ListenAddress listen = addressResolver.listenAddress(RAFT_ADDR);
+        String advertised = addressResolver.advertisedRaft();
         RaftConfig raft = new RaftConfig(
                 settings.value(RAFT_ENABLED),
                 nodeId,
                 listen,
                 advertised,
-                addresses.join(advertiseHttp, nodeId, scheme),
+                addressResolver.joinUrls(advertiseHttp, nodeId, scheme),
                 settings.value(BOOTSTRAP),
                 settings.value(SNAPSHOT_BANDWIDTH),
                 settings.value(ELECTION_TIMEOUT),
                 TlsSettings.RAFT.read(settings),
                 TlsSettings.peerName(settings, advertised));
         if (listen.port() == 0) {
-            settings.problem(RAFT_ADDR, "needs a fixed port, because members store it");
+            settings.addProblem(RAFT_ADDR, "needs a fixed port, because members store it");
         }
-        boolean anywhere = listen.host().isEmpty() || httpAddr.host().isEmpty();
+        boolean wildcard = listen.host().isEmpty() || httpAddr.host().isEmpty();
         if (raft.enabled()
                 && listen.port() > 0
                 && listen.port() == httpAddr.port()
-                && (anywhere || listen.host().equalsIgnoreCase(httpAddr.host()))) {
-            settings.problem(RAFT_ADDR, "conflicts with server.http_addr: use different ports");
+                && (wildcard || listen.host().equalsIgnoreCase(httpAddr.host()))) {
+            settings.addProblem(RAFT_ADDR, "conflicts with server.http_addr: use different ports");
         }
         if (!raft.enabled() && (settings.isSet(JOIN_ADDR) && !raft.joinAddr().isEmpty() || raft.bootstrap())) {
             warnings.add("raft.enabled is false: this node runs standalone, and raft.bootstrap and raft.join_addr"
@@ -250,7 +252,7 @@ public final class ConfigLoader {
         try {
             return ValueParsers.nodeId(host.name());
         } catch (IllegalArgumentException e) {
-            settings.problem(NODE_ID, "not set, and the host name cannot be used instead: " + e.getMessage());
+            settings.addProblem(NODE_ID, "not set, and the host name cannot be used instead: " + e.getMessage());
             return "unnamed";
         }
     }
@@ -271,7 +273,7 @@ public final class ConfigLoader {
             try {
                 return MEMORY_SIZE.parse(text);
             } catch (IllegalArgumentException e) {
-                settings.problem(MEMORY, e.getMessage() + ", or auto");
+                settings.addProblem(MEMORY, e.getMessage() + ", or auto");
             }
         }
         return Math.max(MEMORY_BYTES_MIN, Math.min(host.memoryBytes() / 2, AUTO_MEMORY_BYTES_MAX));

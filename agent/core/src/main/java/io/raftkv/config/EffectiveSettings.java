@@ -22,10 +22,14 @@ public final class EffectiveSettings {
             all.add(
                     setting == null
                             ? new EffectiveSetting(
-                                    key.name(), standard(key, derived), SettingSource.DEFAULT, DEFAULT, key.isPerNode())
+                                    key.name(),
+                                    defaultValue(key, derived),
+                                    SettingSource.DEFAULT,
+                                    DEFAULT,
+                                    key.isPerNode())
                             : new EffectiveSetting(
                                     key.name(),
-                                    written(key, setting),
+                                    configuredValue(key, setting),
                                     setting.source(),
                                     setting.origin(),
                                     key.isPerNode()));
@@ -41,20 +45,20 @@ public final class EffectiveSettings {
         derived.put(ConfigKeys.AUDIT_DIR, config.audit().dir().toString());
         config.auth()
                 .clusterToken()
-                .ifPresent(token -> derived.put(ConfigKeys.CLUSTER_TOKEN, SettingFormat.mark(token)));
+                .ifPresent(token -> derived.put(ConfigKeys.CLUSTER_TOKEN, SettingFormat.fingerprint(token)));
         config.auth().clusterTokens().stream()
                 .skip(1)
-                .forEach(token -> derived.put(ConfigKeys.CLUSTER_TOKEN_ALSO, SettingFormat.mark(token)));
+                .forEach(token -> derived.put(ConfigKeys.CLUSTER_TOKEN_ALSO, SettingFormat.fingerprint(token)));
         return derived;
     }
 
-    private static Optional<String> standard(ConfigKey<?> key, Map<ConfigKey<?>, String> derived) {
+    private static Optional<String> defaultValue(ConfigKey<?> key, Map<ConfigKey<?>, String> derived) {
         return key.defaultText().isEmpty()
                 ? Optional.ofNullable(derived.get(key))
                 : Optional.of(SettingFormat.of(key, key.defaultText()));
     }
 
-    private static Optional<String> written(ConfigKey<?> key, RawSetting setting) {
+    private static Optional<String> configuredValue(ConfigKey<?> key, RawSetting setting) {
         if (ConfigKeys.LISTS.contains(key.name())) {
             List<String> elements = setting.elements();
             return elements.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", elements));

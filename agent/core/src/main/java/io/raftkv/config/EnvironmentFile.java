@@ -20,7 +20,8 @@ public final class EnvironmentFile {
      * The environment of the service with this configuration, as far as this user may know it: without that, a check would
      * miss the secret.
      */
-    public static Map<String, String> beside(Optional<Path> configuration, Map<String, String> environment) {
+    public static Map<String, String> serviceEnvironment(
+            Optional<Path> configuration, Map<String, String> environment) {
         Map<String, String> all = new HashMap<>();
         configuration
                 .map(file -> file.toAbsolutePath().resolveSibling(NAME))
@@ -43,7 +44,7 @@ public final class EnvironmentFile {
         for (String line : lines) {
             int equals = line.indexOf('=');
             if (equals > 0 && !line.strip().startsWith("#") && !line.strip().startsWith(";")) {
-                variables.put(line.substring(0, equals).strip(), ValueParsers.bare(line.substring(equals + 1)));
+                variables.put(line.substring(0, equals).strip(), ValueParsers.unquote(line.substring(equals + 1)));
             }
         }
     }

@@ -27,21 +27,21 @@ final class EnvironmentSettings {
     static final String JWT_SECRET_FILE = "RAFTKV_JWT_SECRET_FILE";
 
     /** A line of a file of variables, such as the one that the package brings. */
-    private static final Pattern NO_SECRET = Pattern.compile("\\s*#\\s.*|\\s*(?:export\\s+)?RAFTKV_[A-Z_]+=.*");
+    private static final Pattern ENV_FILE_LINE = Pattern.compile("\\s*#\\s.*|\\s*(?:export\\s+)?RAFTKV_[A-Z_]+=.*");
 
     private EnvironmentSettings() {}
 
     static Map<String, RawSetting> read(
-            Map<String, String> environment, List<ConfigProblem> problems, List<ConfigProblem> doubts) {
+            Map<String, String> environment, List<ConfigProblem> problems, List<ConfigProblem> ambiguities) {
         Map<String, ConfigKey<?>> byVariable =
                 ConfigKeys.all().stream().collect(Collectors.toMap(ConfigKey::environmentName, Function.identity()));
         Map<String, RawSetting> settings = new HashMap<>();
-        new TreeMap<>(environment).forEach((variable, written) -> {
-            String value = ValueParsers.bare(written);
+        new TreeMap<>(environment).forEach((variable, rawValue) -> {
+            String value = ValueParsers.unquote(rawValue);
             if (value.isEmpty() || !ConfigKey.looksLikeEnvironmentName(variable)) {
                 if (!value.isEmpty()) {
-                    meant(variable, byVariable.keySet())
-                            .ifPresent(name -> doubts.add(new ConfigProblem(
+                    intendedName(variable, byVariable.keySet())
+                            .ifPresent(name -> ambiguities.add(new ConfigProblem(
                                     variable, byVariable.get(name).name(), "is ignored: write " + name)));
                 }
                 return;
@@ -59,14 +59,15 @@ final class EnvironmentSettings {
                                         .environmentName() + " (" + nearest + ")"));
                 return;
             }
-            List<String> values = List.of(ConfigKeys.isSecret(key.name()) ? written : value);
-            settings.put(key.name(), new RawSetting(values, SettingSource.ENVIRONMENT, variable, written));
+            List<String> values = List.of(ConfigKeys.isSecret(key.name()) ? rawValue : value);
+            settings.put(key.name(), new RawSetting(values, SettingSource.ENVIRONMENT, variable, rawValue));
         });
-        readSecret(environment, settings, problems, doubts);
-        String also = environment.getOrDefault(JWT_SECRET_ALSO, "");
-        if (!ValueParsers.bare(also).isEmpty()) {
+        readSecret(environment, settings, problems, ambiguities);
+        String secondarySecret = environment.getOrDefault(JWT_SECRET_ALSO, "");
+        if (!ValueParsers.unquote(secondarySecret).isEmpty()) {
             settings.put(
-                    ConfigKeys.JWT_SECRET_ALSO.name(), RawSetting.of(also, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
+                    ConfigKeys.JWT_SECRET_ALSO.name(),
+                    RawSetting.of(secondarySecret, SettingSource.ENVIRONMENT, JWT_SECRET_ALSO));
         }
         return settings;
     }
@@ -75,11 +76,11 @@ final class EnvironmentSettings {
             Map<String, String> environment,
             Map<String, RawSetting> settings,
             List<ConfigProblem> problems,
-            List<ConfigProblem> doubts) {
+            List<ConfigProblem> ambiguities) {
         String key = ConfigKeys.JWT_SECRET.name();
         String value = environment.getOrDefault(JWT_SECRET, "");
-        String file = ValueParsers.bare(environment.getOrDefault(JWT_SECRET_FILE, ""));
-        if (ValueParsers.bare(value).isEmpty()) {
+        String file = ValueParsers.unquote(environment.getOrDefault(JWT_SECRET_FILE, ""));
+        if (ValueParsers.unquote(value).isEmpty()) {
             value = "";
         }
         if (!value.isEmpty() && !file.isEmpty()) {
@@ -88,10 +89,10 @@ final class EnvironmentSettings {
             settings.put(key, RawSetting.of(value, SettingSource.ENVIRONMENT, JWT_SECRET));
         } else if (!file.isEmpty()) {
             try {
-                String secret = secretIn(Path.of(file));
+                String secret = readSecretFile(Path.of(file));
                 settings.put(key, RawSetting.of(secret, SettingSource.ENVIRONMENT, JWT_SECRET_FILE));
-                if (secret.lines().anyMatch(line -> NO_SECRET.matcher(line).matches())) {
-                    doubts.add(new ConfigProblem(
+                if (secret.lines().anyMatch(line -> ENV_FILE_LINE.matcher(line).matches())) {
+                    ambiguities.add(new ConfigProblem(
                             JWT_SECRET_FILE,
                             key,
                             file
@@ -101,7 +102,7 @@ final class EnvironmentSettings {
             } catch (TextEncodingException e) {
                 problems.add(new ConfigProblem(JWT_SECRET_FILE, key, e.getMessage()));
             } catch (IOException | IllegalArgumentException e) {
-                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, unreadable(file, e)));
+                problems.add(new ConfigProblem(JWT_SECRET_FILE, key, describeReadFailure(file, e)));
             }
         }
     }
@@ -110,13 +111,13 @@ final class EnvironmentSettings {
      * The variable that is probably meant by one that differs from it only in underscores or in the case of its letters.
      * What is merely similar may be somebody else's: Kubernetes sets {@code RAFTKV_SERVICE_HOST} and others.
      */
-    private static Optional<String> meant(String variable, Set<String> known) {
+    private static Optional<String> intendedName(String variable, Set<String> known) {
         return known.stream()
-                .filter(name -> letters(name).equals(letters(variable)))
+                .filter(name -> normalize(name).equals(normalize(variable)))
                 .findFirst();
     }
 
-    private static String letters(String variable) {
+    private static String normalize(String variable) {
         return variable.replace("_", "").toUpperCase(Locale.ROOT);
     }
 
@@ -124,7 +125,7 @@ final class EnvironmentSettings {
      * The members derive their common token from the secret, so in UTF-8 all of it counts, as in version 1.0.0: even a
      * byte order mark. Only the line break with which an editor ends a file is no part of it.
      */
-    private static String secretIn(Path file) throws IOException {
+    private static String readSecretFile(Path file) throws IOException {
         byte[] bytes = TextFile.bytes(file);
         try {
             return StandardCharsets.UTF_8
@@ -133,12 +134,12 @@ final class EnvironmentSettings {
                     .toString()
                     .stripTrailing();
         } catch (CharacterCodingException e) {
-            return ValueParsers.bare(TextFile.decode(file.toString(), bytes));
+            return ValueParsers.unquote(TextFile.decode(file.toString(), bytes));
         }
     }
 
     /** Shows the variable's value only if it names an existing directory or a file in one: it may be the secret itself. */
-    private static String unreadable(String file, Exception failure) {
+    private static String describeReadFailure(String file, Exception failure) {
         int slash = file.lastIndexOf('/');
         if (new File(file).exists() || (slash > 0 && new File(file.substring(0, slash)).isDirectory())) {
             return "cannot read " + file + ": " + ErrorMessages.reason(failure);

@@ -21,13 +21,13 @@ interface HostInfo {
     long memoryBytes();
 
     /** Whether a node has been a member of a cluster with this data directory. */
-    default boolean hasServed(Path dataDirectory) {
+    default boolean hasRaftState(Path dataDirectory) {
         return Files.isDirectory(dataDirectory.resolve("raft"));
     }
 
     /** How much memory there is: RAM, or less where a control group (version 1 or 2) says so. */
     final class MachineMemory {
-        private static final long WHEN_UNKNOWN_BYTES = 1L << 30;
+        private static final long FALLBACK_BYTES = 1L << 30;
         private static final String V1_CONTROLLER = ":memory:";
         private static final String V2_HIERARCHY = "0::";
 
@@ -55,14 +55,16 @@ interface HostInfo {
             Path mounted = mount.normalize();
             // Inside a container the group's path is the host's and not visible; the mount point itself is the group
             // then.
-            Path at = mounted.resolve(group.replaceFirst("^/+", "")).normalize();
-            Stream<Path> way = Stream.iterate(at, path -> path != null && path.startsWith(mounted), Path::getParent);
-            return way.flatMapToLong(
-                            path -> lines(path.resolve(file)).stream().limit(1).flatMapToLong(MachineMemory::number))
+            Path groupDirectory = mounted.resolve(group.replaceFirst("^/+", "")).normalize();
+            Stream<Path> ancestors =
+                    Stream.iterate(groupDirectory, path -> path != null && path.startsWith(mounted), Path::getParent);
+            return ancestors
+                    .flatMapToLong(path ->
+                            lines(path.resolve(file)).stream().limit(1).flatMapToLong(MachineMemory::parseLimit))
                     .min();
         }
 
-        private static LongStream number(String text) {
+        private static LongStream parseLimit(String text) {
             try {
                 return LongStream.of(Long.parseLong(text.strip()));
             } catch (NumberFormatException noLimit) {
@@ -77,7 +79,7 @@ interface HostInfo {
                     return Long.parseLong(line.replaceAll("\\D", "")) << 10;
                 }
             }
-            return WHEN_UNKNOWN_BYTES;
+            return FALLBACK_BYTES;
         }
 
         private static List<String> lines(Path file) {

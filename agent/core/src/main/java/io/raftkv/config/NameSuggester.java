@@ -15,19 +15,19 @@ public final class NameSuggester {
      * The valid name with the fewest edits between; a key written into the wrong section costs one, so that
      * {@code server.data_dir} leads to {@code storage.data_dir}.
      */
-    static String to(String written, Collection<String> valid) {
+    static String to(String input, Collection<String> valid) {
         return valid.stream()
-                .min(Comparator.<String>comparingInt(name -> distance(written, name))
+                .min(Comparator.<String>comparingInt(name -> distance(input, name))
                         .thenComparing(name -> name))
                 .orElseThrow();
     }
 
     /** A half sentence that names the nearest of some valid names, or all of them when none is near. */
-    public static String advice(String written, Collection<String> valid) {
+    public static String hint(String input, Collection<String> valid) {
         // Who writes is a stranger, who could make this long.
-        if (written.length() <= LENGTH_MAX) {
-            String nearest = to(written, valid);
-            if (distance(written, nearest) <= DISTANCE_MAX) {
+        if (input.length() <= LENGTH_MAX) {
+            String nearest = to(input, valid);
+            if (distance(input, nearest) <= DISTANCE_MAX) {
                 return "did you mean '" + nearest + "'?";
             }
         }
@@ -35,16 +35,16 @@ public final class NameSuggester {
     }
 
     /** Returns the nearest name, unless more than half of the written characters would have to change. */
-    public static Optional<String> closeTo(String written, Collection<String> valid) {
-        if (valid.isEmpty() || written.length() > LENGTH_MAX) {
+    public static Optional<String> closeTo(String input, Collection<String> valid) {
+        if (valid.isEmpty() || input.length() > LENGTH_MAX) {
             return Optional.empty();
         }
-        int limit = Math.min(DISTANCE_MAX, written.length() / 2);
-        return Optional.of(to(written, valid)).filter(name -> distance(written, name) <= limit);
+        int limit = Math.min(DISTANCE_MAX, input.length() / 2);
+        return Optional.of(to(input, valid)).filter(name -> distance(input, name) <= limit);
     }
 
-    private static int distance(String written, String name) {
-        return Math.min(edits(written, name), edits(lastPart(written), lastPart(name)) + 1);
+    private static int distance(String input, String name) {
+        return Math.min(editDistance(input, name), editDistance(lastPart(input), lastPart(name)) + 1);
     }
 
     private static String lastPart(String name) {
@@ -52,7 +52,7 @@ public final class NameSuggester {
     }
 
     /** Counts insertions, deletions, substitutions and swaps of adjacent characters (optimal string alignment). */
-    private static int edits(String from, String to) {
+    private static int editDistance(String from, String to) {
         int[] beforePrevious = new int[0];
         int[] previous = new int[to.length() + 1];
         for (int column = 0; column <= to.length(); column++) {

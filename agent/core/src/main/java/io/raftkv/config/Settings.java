@@ -37,7 +37,7 @@ public final class Settings {
         try {
             return Optional.of(key.parser().parse(setting.values().get(0)));
         } catch (IllegalArgumentException e) {
-            problem(key, e.getMessage());
+            addProblem(key, e.getMessage());
             return Optional.empty();
         }
     }
@@ -53,7 +53,7 @@ public final class Settings {
         return byKey.get(key.name()).written();
     }
 
-    void problem(ConfigKey<?> key, String message) {
+    void addProblem(ConfigKey<?> key, String message) {
         RawSetting setting = byKey.get(key.name());
         problems.add(new ConfigProblem(setting == null ? DEFAULT : setting.origin(), key.name(), message));
     }

@@ -13,20 +13,20 @@ public record TlsConfig(
         boolean clientAuth,
         PlaintextMode plain) {
     /** Whether the port takes connections with and without TLS. */
-    public boolean isChangingOver() {
+    public boolean isMigrating() {
         return enabled && plain != PlaintextMode.REFUSED;
     }
 
-    public boolean takesPlain() {
+    public boolean acceptsPlaintext() {
         return !enabled || plain != PlaintextMode.REFUSED;
     }
 
-    public boolean callsPlainly() {
+    public boolean sendsPlaintext() {
         return !enabled || plain == PlaintextMode.USED;
     }
 
     /** Of URLs that name none. */
     public String scheme() {
-        return callsPlainly() ? "http" : "https";
+        return sendsPlaintext() ? "http" : "https";
     }
 }

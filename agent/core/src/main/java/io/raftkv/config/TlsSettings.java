@@ -50,10 +50,10 @@ record TlsSettings(
                 settings.value(clientAuth),
                 PlaintextMode.valueOf(settings.value(plain).toUpperCase(Locale.ROOT)));
         if (!tls.enabled()) {
-            refuseHalfSet(settings, certificate);
-            refuseHalfSet(settings, key);
-            refuseHalfSet(settings, ca);
-            refuseHalfSet(settings, plain);
+            rejectIfSet(settings, certificate);
+            rejectIfSet(settings, key);
+            rejectIfSet(settings, ca);
+            rejectIfSet(settings, plain);
             return tls;
         }
         require(settings, certificate, tls.certificate());
@@ -61,16 +61,16 @@ record TlsSettings(
         if (tls.clientAuth()) {
             require(settings, ca, tls.ca());
         } else if (this.equals(RAFT)) {
-            settings.problem(clientAuth, "must stay true: members always authenticate to each other");
+            settings.addProblem(clientAuth, "must stay true: members always authenticate to each other");
         }
         Optional<List<X509Certificate>> chain =
-                tls.certificate().flatMap(file -> readable(settings, certificate, file, PemFiles::certificates));
-        Optional<PrivateKey> secret = tls.key().flatMap(file -> readable(settings, key, file, PemFiles::privateKey));
+                tls.certificate().flatMap(file -> tryRead(settings, certificate, file, PemFiles::certificates));
+        Optional<PrivateKey> privateKey = tls.key().flatMap(file -> tryRead(settings, key, file, PemFiles::privateKey));
         Optional<List<X509Certificate>> authorities =
-                tls.ca().flatMap(file -> readable(settings, ca, file, PemFiles::certificates));
-        boolean inForce = this.equals(HTTP) || settings.value(ConfigKeys.RAFT_ENABLED);
-        if (inForce && chain.isPresent()) {
-            checkCertificate(settings, tls, chain.get(), secret, authorities);
+                tls.ca().flatMap(file -> tryRead(settings, ca, file, PemFiles::certificates));
+        boolean active = this.equals(HTTP) || settings.value(ConfigKeys.RAFT_ENABLED);
+        if (active && chain.isPresent()) {
+            checkCertificate(settings, tls, chain.get(), privateKey, authorities);
         }
         return tls;
     }
@@ -80,7 +80,7 @@ record TlsSettings(
         Optional<PeerName> peerName = settings.optional(ConfigKeys.RAFT_TLS_PEER_NAME)
                 .map(name -> new PeerName(name, advertised.replaceFirst(":[0-9]*$", "")));
         if (!settings.value(RAFT.enabled)) {
-            RAFT.refuseHalfSet(settings, ConfigKeys.RAFT_TLS_PEER_NAME);
+            RAFT.rejectIfSet(settings, ConfigKeys.RAFT_TLS_PEER_NAME);
         } else if (peerName.isPresent() && settings.value(ConfigKeys.RAFT_ENABLED)) {
             settings.optional(RAFT.certificate).ifPresent(file -> requireName(settings, peerName.get(), file));
         }
@@ -89,22 +89,24 @@ record TlsSettings(
 
     private static void requireName(Settings settings, PeerName name, Path file) {
         try {
-            name.objectionTo(CertificateChain.of(PemFiles.certificates(file)).leaf())
-                    .ifPresent(objection -> settings.problem(RAFT.certificate, file + " " + objection));
+            name.rejectionReason(
+                            CertificateChain.of(PemFiles.certificates(file)).leaf())
+                    .ifPresent(reason -> settings.addProblem(RAFT.certificate, file + " " + reason));
         } catch (IOException reportedWithItsKey) {
             // The section was read before.
         }
     }
 
-    private void refuseHalfSet(Settings settings, ConfigKey<?> part) {
+    private void rejectIfSet(Settings settings, ConfigKey<?> part) {
         if (settings.isSet(part)) {
-            settings.problem(part, "is set, but " + enabled.name() + " is false: connections would not be encrypted");
+            settings.addProblem(
+                    part, "is set, but " + enabled.name() + " is false: connections would not be encrypted");
         }
     }
 
     private void require(Settings settings, ConfigKey<Path> part, Optional<Path> value) {
         if (value.isEmpty() && !settings.isSet(part)) {
-            settings.problem(part, "must be set because " + enabled.name() + " is true");
+            settings.addProblem(part, "must be set because " + enabled.name() + " is true");
         }
     }
 
@@ -113,35 +115,36 @@ record TlsSettings(
             Settings settings,
             TlsConfig tls,
             List<X509Certificate> unsorted,
-            Optional<PrivateKey> secret,
+            Optional<PrivateKey> privateKey,
             Optional<List<X509Certificate>> authorities) {
         Path file = tls.certificate().orElseThrow();
         Path keyFile = tls.key().orElse(file);
-        Optional<CertificateChain> matching = secret.flatMap(found -> CertificateChain.of(unsorted, found));
-        if (secret.isPresent() && matching.isEmpty()) {
-            settings.problem(key, PemFiles.keyMismatch(file, keyFile));
+        Optional<CertificateChain> matching = privateKey.flatMap(found -> CertificateChain.of(unsorted, found));
+        if (privateKey.isPresent() && matching.isEmpty()) {
+            settings.addProblem(key, PemFiles.keyMismatch(file, keyFile));
         }
         PortTlsFiles files = this.equals(RAFT) && authorities.isPresent()
-                ? PortTlsFiles.ofMembers(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
+                ? PortTlsFiles.ofRaft(file, keyFile, tls.ca().orElseThrow(), Optional.empty())
                 : PortTlsFiles.ofHttp(file, keyFile, tls.ca());
         CertificateChain chain = matching.orElseGet(() -> CertificateChain.of(unsorted));
         CertificateValidator.defects(files, chain, authorities.orElse(List.of())).stream()
                 .filter(defect -> defect.severity() == CertificateDefectSeverity.FATAL)
-                .forEach(defect -> settings.problem(certificate, defect.message()));
+                .forEach(defect -> settings.addProblem(certificate, defect.message()));
     }
 
-    private static <T> Optional<T> readable(Settings settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
+    private static <T> Optional<T> tryRead(Settings settings, ConfigKey<Path> part, Path file, PemReader<T> reader) {
         try {
             return Optional.of(reader.read(file));
         } catch (NoSuchFileException e) {
-            settings.problem(part, "cannot read " + file + ": no such file");
+            settings.addProblem(part, "cannot read " + file + ": no such file");
         } catch (AccessDeniedException e) {
-            settings.problem(part, "cannot read " + file + ": permission denied");
+            settings.addProblem(part, "cannot read " + file + ": permission denied");
         } catch (FileSystemException e) {
-            settings.problem(part, "cannot read " + file + ": " + e);
+            settings.addProblem(part, "cannot read " + file + ": " + e);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
-            settings.problem(part, reason.contains(file.toString()) ? reason : "cannot read " + file + ": " + reason);
+            settings.addProblem(
+                    part, reason.contains(file.toString()) ? reason : "cannot read " + file + ": " + reason);
         }
         return Optional.empty();
     }

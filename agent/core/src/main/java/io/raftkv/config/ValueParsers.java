@@ -52,7 +52,7 @@ public final class ValueParsers {
      * Without what editors and files of variables leave around a value: blanks, line breaks, and a pair of quotes.
      * {@code docker run --env-file} passes on all three.
      */
-    public static String bare(String text) {
+    public static String unquote(String text) {
         String value = text.strip();
         boolean quoted = value.length() > 1
                 && (value.startsWith("\"") || value.startsWith("'"))
@@ -74,7 +74,7 @@ public final class ValueParsers {
     static ValueParser<Long> count(long min, long max) {
         return text -> {
             try {
-                return between(Long.parseLong(text.replace("_", "")), min, max);
+                return requireRange(Long.parseLong(text.replace("_", "")), min, max);
             } catch (NumberFormatException e) {
                 throw new IllegalArgumentException("'" + text + "' is not a whole number", e);
             }
@@ -92,7 +92,7 @@ public final class ValueParsers {
             long bytes = sizeBytes(text);
             if (bytes < minBytes || bytes > maxBytes) {
                 throw new IllegalArgumentException(
-                        "'" + text + "' is not between " + shownSize(minBytes) + " and " + shownSize(maxBytes));
+                        "'" + text + "' is not between " + formatSize(minBytes) + " and " + formatSize(maxBytes));
             }
             return bytes;
         };
@@ -121,7 +121,7 @@ public final class ValueParsers {
     }
 
     /** For a size such as {@code 1.000 MB}, whose dot separates thousands in much of the world: what to write instead. */
-    public static Optional<String> twoMeanings(String size) {
+    public static Optional<String> ambiguityWarning(String size) {
         Matcher matcher = GROUPED_SIZE.matcher(size.strip());
         if (!matcher.matches()) {
             return Optional.empty();
@@ -134,7 +134,7 @@ public final class ValueParsers {
                 + fraction + matcher.group(2));
     }
 
-    static String shownSize(long bytes) {
+    static String formatSize(long bytes) {
         for (String unit : List.of("TiB", "GiB", "MiB", "KiB")) {
             long factor = SIZE_UNITS.getOrDefault(unit.toUpperCase(Locale.ROOT), 1L << 40);
             if (bytes >= factor && bytes % factor == 0) {
@@ -150,7 +150,7 @@ public final class ValueParsers {
             Duration duration = duration(text);
             if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
                 throw new IllegalArgumentException(
-                        "'" + text + "' is not between " + shownDuration(min) + " and " + shownDuration(max));
+                        "'" + text + "' is not between " + formatDuration(min) + " and " + formatDuration(max));
             }
             return duration;
         };
@@ -161,8 +161,8 @@ public final class ValueParsers {
      *
      * @throws IllegalArgumentException saying what would be valid
      */
-    public static Duration duration(String written) {
-        String text = written.strip();
+    public static Duration duration(String input) {
+        String text = input.strip();
         if (text.equals("0")) {
             return Duration.ZERO;
         }
@@ -200,7 +200,7 @@ public final class ValueParsers {
     }
 
     /** In the largest unit that holds it exactly. */
-    static String shownDuration(Duration duration) {
+    static String formatDuration(Duration duration) {
         if (duration.isZero()) {
             return "0";
         }
@@ -214,13 +214,13 @@ public final class ValueParsers {
     }
 
     static ValueParser<String> oneOf(String... allowed) {
-        List<String> words = List.of(allowed);
+        List<String> choices = List.of(allowed);
         return text -> {
-            String word = text.toLowerCase(Locale.ROOT);
-            if (!words.contains(word)) {
-                throw new IllegalArgumentException("'" + text + "' must be one of " + String.join(", ", words));
+            String choice = text.toLowerCase(Locale.ROOT);
+            if (!choices.contains(choice)) {
+                throw new IllegalArgumentException("'" + text + "' must be one of " + String.join(", ", choices));
             }
-            return word;
+            return choice;
         };
     }
 
@@ -249,7 +249,7 @@ public final class ValueParsers {
         }
         try {
             return new ListenAddress(
-                    host, Math.toIntExact(between(Integer.parseInt(text.substring(colon + 1)), 0, 65535)));
+                    host, Math.toIntExact(requireRange(Integer.parseInt(text.substring(colon + 1)), 0, 65535)));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + text + "' has no port number: write host:port or :port", e);
         }
@@ -272,7 +272,7 @@ public final class ValueParsers {
         };
     }
 
-    private static long between(long number, long min, long max) {
+    private static long requireRange(long number, long min, long max) {
         if (number < min || number > max) {
             throw new IllegalArgumentException(number + " is not between " + min + " and " + max);
         }

@@ -79,9 +79,9 @@ final class YamlSettings {
     static YamlSettings written(String name, Reader text, List<ConfigProblem> problems) {
         YamlSettings reading = new YamlSettings(name, Optional.empty(), problems);
         try {
-            StringWriter whole = new StringWriter();
-            text.transferTo(whole);
-            reading.read(whole.toString());
+            StringWriter content = new StringWriter();
+            text.transferTo(content);
+            reading.read(content.toString());
         } catch (TextEncodingException e) {
             problems.add(new ConfigProblem(name, "", e.reason()));
         } catch (IOException e) {
@@ -191,8 +191,9 @@ final class YamlSettings {
         }
         try {
             if (environment.isPresent()) {
-                values.add(expanded(scalar, ConfigKeys.isSecret(key) ? UnaryOperator.identity() : ValueParsers::bare));
-            } else if (VariableExpander.isIn(scalar.getValue())) {
+                values.add(
+                        expanded(scalar, ConfigKeys.isSecret(key) ? UnaryOperator.identity() : ValueParsers::unquote));
+            } else if (VariableExpander.containsReference(scalar.getValue())) {
                 unexpanded.add(key);
             } else {
                 values.add(VariableExpander.expand(scalar.getValue(), Map.of(), UnaryOperator.identity()));
@@ -222,7 +223,7 @@ final class YamlSettings {
         private VariableExpander() {}
 
         /** Whether it refers to one. */
-        static boolean isIn(String text) {
+        static boolean containsReference(String text) {
             return REFERENCE
                     .matcher(text)
                     .results()
@@ -230,15 +231,15 @@ final class YamlSettings {
         }
 
         /**
-         * @param reading what becomes of the value of a variable
+         * @param transform what becomes of the value of a variable
          * @throws IllegalArgumentException naming the variable that is not set
          */
-        static String expand(String text, Map<String, String> environment, UnaryOperator<String> reading) {
+        static String expand(String text, Map<String, String> environment, UnaryOperator<String> transform) {
             Matcher matcher = REFERENCE.matcher(text);
             StringBuilder expanded = new StringBuilder();
             while (matcher.find()) {
                 String replacement = matcher.group(1).isEmpty()
-                        ? reading.apply(valueOf(matcher.group(2), environment))
+                        ? transform.apply(valueOf(matcher.group(2), environment))
                         : matcher.group().substring(1);
                 matcher.appendReplacement(expanded, Matcher.quoteReplacement(replacement));
             }

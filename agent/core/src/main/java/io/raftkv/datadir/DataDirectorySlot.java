@@ -8,18 +8,18 @@ import java.nio.file.Path;
 
 /**
  * The place of a data directory, whose content is moved in and out as a whole. After an interruption, and once {@link
- * #settle} was called, it is in the state either before such a move or after it.
+ * #recover} was called, it is in the state either before such a move or after it.
  */
 interface DataDirectorySlot {
     static DataDirectorySlot of(LocalFiles files, MovableDataDirectory now) {
-        return now.place().isMounted() ? new MountSlot(files, now) : new DirectorySlot(files, now);
+        return now.location().isMounted() ? new MountSlot(files, now) : new DirectorySlot(files, now);
     }
 
     /** Makes the directory that holds what lies beside the data meanwhile. */
-    void makeSurroundings() throws IOException;
+    void createWorkDirectory() throws IOException;
 
     /** Ends a move that was interrupted. */
-    void settle() throws IOException;
+    void recover() throws IOException;
 
     /** @param to does not exist; replaced is nothing */
     void moveOut(Path to) throws IOException;
@@ -30,16 +30,16 @@ interface DataDirectorySlot {
     /** A data directory that can be renamed, which the file system does as a whole or not at all. */
     record DirectorySlot(LocalFiles files, MovableDataDirectory now) implements DataDirectorySlot {
         private Path data() {
-            return now.place().data();
+            return now.location().data();
         }
 
         @Override
-        public void makeSurroundings() throws IOException {
+        public void createWorkDirectory() throws IOException {
             files.createDirectories(data().getParent());
         }
 
         @Override
-        public void settle() {}
+        public void recover() {}
 
         @Override
         public void moveOut(Path to) throws IOException {
@@ -48,7 +48,7 @@ interface DataDirectorySlot {
 
         @Override
         public void moveIn(Path from) throws IOException {
-            if (files.exists(data()) && !now.isTaken()) {
+            if (files.exists(data()) && !now.isOccupied()) {
                 files.removeEmpty(data());
             }
             files.rename(from, data());
@@ -63,29 +63,29 @@ interface DataDirectorySlot {
      */
     record MountSlot(LocalFiles files, MovableDataDirectory now) implements DataDirectorySlot {
         private Path data() {
-            return now.place().data();
+            return now.location().data();
         }
 
         private Path moving() {
-            return now.place().moving();
+            return now.location().moving();
         }
 
         /** An agent sets aside there, too, and has to be able to. */
         @Override
-        public void makeSurroundings() throws IOException {
+        public void createWorkDirectory() throws IOException {
             requireMounted();
-            Path beside = DataLocation.within(data());
-            if (!files.exists(beside)) {
-                files.createDirectories(beside);
+            Path setAsideRoot = DataLocation.setAsideRoot(data());
+            if (!files.exists(setAsideRoot)) {
+                files.createDirectories(setAsideRoot);
             }
-            files.giveToOwnerOf(data(), beside);
+            files.copyOwnership(data(), setAsideRoot);
         }
 
         @Override
-        public void settle() throws IOException {
+        public void recover() throws IOException {
             requireMounted();
             if (files.exists(moving())) {
-                files.moveContents(moving(), data(), MovableDataDirectory.NOTHING);
+                files.moveContents(moving(), data(), MovableDataDirectory.NO_EXCLUSIONS);
                 files.removeEmpty(moving());
             }
         }
@@ -103,22 +103,22 @@ interface DataDirectorySlot {
         /** Also takes along what a failure of {@link #moveIn} left half way. */
         @Override
         public void moveOut(Path to) throws IOException {
-            makeSurroundings();
+            createWorkDirectory();
             if (now.isSettled()) {
                 files.createPrivateDirectory(moving());
-                files.giveToOwnerOf(data(), moving());
+                files.copyOwnership(data(), moving());
             }
-            files.moveContents(data(), moving(), MovableDataDirectory.STAYS);
+            files.moveContents(data(), moving(), MovableDataDirectory.NON_DATA_ENTRIES);
             files.rename(moving(), to);
         }
 
         @Override
         public void moveIn(Path from) throws IOException {
-            if (files.hasContents(data(), MovableDataDirectory.STAYS)) {
+            if (files.hasContents(data(), MovableDataDirectory.NON_DATA_ENTRIES)) {
                 throw new FileAlreadyExistsException(data().toString());
             }
             files.rename(from, moving());
-            settle();
+            recover();
         }
     }
 }

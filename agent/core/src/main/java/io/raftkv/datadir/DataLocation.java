@@ -19,7 +19,7 @@ public record DataLocation(Path data, Optional<Path> aside, String operation) {
     private static final String SET_ASIDE = "set-aside";
 
     /** Where things are put that lie beside any other data directory, when it is the root of a file system. */
-    static Path within(Path data) {
+    static Path setAsideRoot(Path data) {
         return data.resolve(SET_ASIDE);
     }
 
@@ -35,22 +35,22 @@ public record DataLocation(Path data, Optional<Path> aside, String operation) {
     }
 
     /** Where all this lies. */
-    public Path surroundings() {
+    public Path workDirectory() {
         return aside.map(Path::getParent).orElseGet(data::getParent);
     }
 
-    private Path beside(String suffix) {
-        return surroundings().resolve(data.getFileName() + suffix);
+    private Path sibling(String suffix) {
+        return workDirectory().resolve(data.getFileName() + suffix);
     }
 
     /** There once an archive is unpacked, whole and forced, until the operation is over. */
     public Path staging() {
-        return beside(STAGING + operation);
+        return sibling(STAGING + operation);
     }
 
     /** What becomes {@link #staging}; only half of it may be there. */
     Path partial() {
-        return beside(STAGING + operation + ".partial");
+        return sibling(STAGING + operation + ".partial");
     }
 
     /** Where an archive is unpacked; not there until that begins. */
@@ -65,11 +65,11 @@ public record DataLocation(Path data, Optional<Path> aside, String operation) {
 
     /** Where a directory goes that an agent has worked with when the operation is taken back. */
     public Path aborted() {
-        return beside(".aborted-" + operation);
+        return sibling(".aborted-" + operation);
     }
 
     /** What holds the content of a mounted data directory while that moves, whichever way it was going. */
     Path moving() {
-        return within(data).resolve("moving");
+        return setAsideRoot(data).resolve("moving");
     }
 }

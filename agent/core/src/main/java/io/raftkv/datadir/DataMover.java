@@ -8,5 +8,5 @@ import java.util.Optional;
 @FunctionalInterface
 public interface DataMover {
     /** @return where data is kept that an agent has written since, if any was in the way */
-    Optional<Path> move(DataMove move, DataLocation place) throws IOException;
+    Optional<Path> move(DataMove move, DataLocation location) throws IOException;
 }

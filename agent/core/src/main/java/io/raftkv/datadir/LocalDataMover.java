@@ -15,56 +15,56 @@ public final class LocalDataMover {
     public static final LocalFiles FILES = new LocalFiles(new LocalDisk());
 
     private final LocalFiles files;
-    private final DataLocation place;
-    private final MovableDataDirectory now;
+    private final DataLocation location;
+    private final MovableDataDirectory state;
     private final DataDirectorySlot slot;
 
-    private LocalDataMover(LocalFiles files, DataLocation place) {
+    private LocalDataMover(LocalFiles files, DataLocation location) {
         this.files = files;
-        this.place = place;
-        this.now = new MovableDataDirectory(files, of(files), place);
-        this.slot = DataDirectorySlot.of(files, now);
+        this.location = location;
+        this.state = new MovableDataDirectory(files, of(files), location);
+        this.slot = DataDirectorySlot.of(files, state);
     }
 
     public static DataMover of(LocalFiles files) {
-        return (move, place) -> new LocalDataMover(files, place).carryOut(move);
+        return (move, location) -> new LocalDataMover(files, location).execute(move);
     }
 
-    private Optional<Path> carryOut(DataMove move) throws IOException {
+    private Optional<Path> execute(DataMove move) throws IOException {
         switch (move) {
-            case REQUIRE_UNUSED -> files.claim(place.data()).close();
+            case REQUIRE_UNUSED -> files.lock(location.data()).close();
             case BEGIN_UNPACKING -> beginUnpacking();
             case END_UNPACKING -> endUnpacking();
             case DISCARD -> discard();
-            case PROVIDE -> provide();
-            case TIDY -> tidy();
+            case PROVIDE -> createIfMissing();
+            case TIDY -> cleanUp();
             default -> {
-                return carryOutAlone(move);
+                return executeLocked(move);
             }
         }
         return Optional.empty();
     }
 
     /** Keeps every agent off the directory, and first ends what was interrupted there. */
-    private Optional<Path> carryOutAlone(DataMove move) throws IOException {
-        try (Closeable ignored = files.claim(place.data())) {
-            slot.settle();
+    private Optional<Path> executeLocked(DataMove move) throws IOException {
+        try (Closeable ignored = files.lock(location.data())) {
+            slot.recover();
             switch (move) {
-                case PUT_IN_PLACE -> putInPlace();
+                case PUT_IN_PLACE -> install();
                 case SET_ASIDE -> moveAside();
                 case DELETE -> {
                     moveAside();
-                    files.deleteTree(place.aside().orElseThrow());
+                    files.deleteTree(location.aside().orElseThrow());
                 }
                 case PUT_BACK -> {
-                    files.deleteTree(place.partial());
+                    files.deleteTree(location.partial());
                     moveBack();
                 }
                 case TAKE_OUT -> {
-                    return takeOut();
+                    return uninstall();
                 }
                 default -> {
-                    return now.isSetAside() ? keepIfOpened() : Optional.empty();
+                    return state.isSetAside() ? keepIfOpened() : Optional.empty();
                 }
             }
             return Optional.empty();
@@ -72,156 +72,156 @@ public final class LocalDataMover {
     }
 
     private void beginUnpacking() throws IOException {
-        slot.makeSurroundings();
-        files.deleteTree(place.partial());
-        files.createPrivateDirectory(place.partial());
+        slot.createWorkDirectory();
+        files.deleteTree(location.partial());
+        files.createPrivateDirectory(location.partial());
     }
 
     private void endUnpacking() throws IOException {
-        files.giveToOwnerOf(place.data(), place.unpacking());
-        files.rename(place.partial(), place.staging());
+        files.copyOwnership(location.data(), location.unpacking());
+        files.rename(location.partial(), location.staging());
     }
 
     private void discard() throws IOException {
-        files.deleteTree(place.partial());
-        if (now.wasOpened(place.unpacked())) {
+        files.deleteTree(location.partial());
+        if (state.wasOpened(location.unpacked())) {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
-                    "an agent has used " + place.unpacked() + ", so it is not deleted",
+                    "an agent has used " + location.unpacked() + ", so it is not deleted",
                     "check its contents");
         }
-        files.deleteTree(place.staging());
+        files.deleteTree(location.staging());
     }
 
-    private void putInPlace() throws IOException {
-        if (now.isInPlace()) {
+    private void install() throws IOException {
+        if (state.isInstalled()) {
             return; // all that was missing was the end of a move
         }
         moveAside();
         try {
-            slot.moveIn(place.unpacked());
+            slot.moveIn(location.unpacked());
         } catch (IOException e) {
-            putBackAfter(e);
+            rollBackAfter(e);
         }
     }
 
-    private void putBackAfter(IOException because) throws IOException {
+    private void rollBackAfter(IOException cause) throws IOException {
         try {
-            if (now.isTaken()) {
-                slot.moveOut(place.unpacked());
+            if (state.isOccupied()) {
+                slot.moveOut(location.unpacked());
             }
             moveBack();
         } catch (IOException e) {
-            because.addSuppressed(e);
+            cause.addSuppressed(e);
             throw new OfflineException(
                     AgentExitCode.FAILURE,
-                    "the restore failed (" + ErrorMessages.of(because) + ") and the old data could not be put back",
-                    place.aside()
+                    "the restore failed (" + ErrorMessages.of(cause) + ") and the old data could not be put back",
+                    location.aside()
                             .map(aside -> "the old data is intact: move everything in " + aside + " back into "
-                                    + place.data())
+                                    + location.data())
                             .orElse(null),
-                    because);
+                    cause);
         }
         throw new OfflineException(
                 AgentExitCode.ROLLED_BACK,
-                "the restored data could not be put in place: " + ErrorMessages.of(because) + "; " + place.data()
+                "the restored data could not be put in place: " + ErrorMessages.of(cause) + "; " + location.data()
                         + " is as it was before",
                 null,
-                because);
+                cause);
     }
 
-    private Optional<Path> takeOut() throws IOException {
+    private Optional<Path> uninstall() throws IOException {
         Optional<Path> kept = Optional.empty();
-        if (now.isInPlace() && now.isSetAside()) {
+        if (state.isInstalled() && state.isSetAside()) {
             kept = keepIfOpened();
-            if (now.isTaken()) {
-                slot.moveOut(place.unpacked());
+            if (state.isOccupied()) {
+                slot.moveOut(location.unpacked());
             }
         }
         moveBack();
         return kept;
     }
 
-    private void provide() throws IOException {
-        if (files.exists(place.data())) {
+    private void createIfMissing() throws IOException {
+        if (files.exists(location.data())) {
             return;
         }
-        files.deleteTree(place.partial());
-        files.createPrivateDirectory(place.partial());
-        files.giveToOwnerOf(place.aside().orElse(place.data()), place.partial());
-        files.rename(place.partial(), place.data());
+        files.deleteTree(location.partial());
+        files.createPrivateDirectory(location.partial());
+        files.copyOwnership(location.aside().orElse(location.data()), location.partial());
+        files.rename(location.partial(), location.data());
     }
 
     private Optional<Path> keepIfOpened() throws IOException {
-        boolean unopened = now.isInPlace() && !now.wasOpened(place.data());
-        if (now.isTaken() && !unopened) {
-            if (files.exists(place.aborted())) {
+        boolean unopened = state.isInstalled() && !state.wasOpened(location.data());
+        if (state.isOccupied() && !unopened) {
+            if (files.exists(location.aborted())) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
-                        place.data() + " was used again after the abort started, and " + place.aborted()
+                        location.data() + " was used again after the abort started, and " + location.aborted()
                                 + " already exists",
                         "move one of them away, then try again");
             }
-            slot.moveOut(place.aborted());
+            slot.moveOut(location.aborted());
         }
-        return files.exists(place.aborted()) ? Optional.of(place.aborted()) : Optional.empty();
+        return files.exists(location.aborted()) ? Optional.of(location.aborted()) : Optional.empty();
     }
 
-    private void tidy() throws IOException {
-        if (now.isInPlace()) {
-            files.deleteTree(place.staging());
+    private void cleanUp() throws IOException {
+        if (state.isInstalled()) {
+            files.deleteTree(location.staging());
         }
     }
 
     private void moveAside() throws IOException {
-        if (now.isSetAside()) {
-            if (now.isTaken()) {
+        if (state.isSetAside()) {
+            if (state.isOccupied()) {
                 throw new OfflineException(
                         AgentExitCode.REFUSED,
-                        place.data() + " was created after this operation started; it was not changed",
+                        location.data() + " was created after this operation started; it was not changed",
                         "if an agent created it, stop that agent and move the directory away, then try again");
             }
             return;
         }
-        if (!files.exists(place.data())) {
+        if (!files.exists(location.data())) {
             return;
         }
         try {
-            slot.moveOut(place.aside().orElseThrow());
+            slot.moveOut(location.aside().orElseThrow());
         } catch (IOException e) {
-            settleAfter(e);
+            recoverAfter(e);
             throw new OfflineException(
                     AgentExitCode.REFUSED,
-                    place.data() + " cannot be set aside: " + ErrorMessages.of(e) + "; nothing was changed",
+                    location.data() + " cannot be set aside: " + ErrorMessages.of(e) + "; nothing was changed",
                     "check its owner, and what is mounted there, then try again",
                     e);
         }
     }
 
-    private void settleAfter(IOException because) throws IOException {
+    private void recoverAfter(IOException cause) throws IOException {
         try {
-            slot.settle();
+            slot.recover();
         } catch (IOException e) {
-            because.addSuppressed(e);
+            cause.addSuppressed(e);
             throw new OfflineException(
                     AgentExitCode.FAILURE,
-                    "only part of the old data was set aside: " + ErrorMessages.of(because) + "; nothing is lost",
+                    "only part of the old data was set aside: " + ErrorMessages.of(cause) + "; nothing is lost",
                     "fix that, then resume or roll back the operation: raftkvctl op list --unfinished",
-                    because);
+                    cause);
         }
     }
 
     private void moveBack() throws IOException {
-        if (place.aside().isEmpty() || !files.exists(place.aside().get())) {
+        if (location.aside().isEmpty() || !files.exists(location.aside().get())) {
             return;
         }
-        if (now.isTaken()) {
+        if (state.isOccupied()) {
             throw new OfflineException(
                     AgentExitCode.REFUSED,
-                    place.data() + " already exists and blocks restoring the old data from "
-                            + place.aside().get(),
+                    location.data() + " already exists and blocks restoring the old data from "
+                            + location.aside().get(),
                     "move it away, then try again");
         }
-        slot.moveIn(place.aside().get());
+        slot.moveIn(location.aside().get());
     }
 }

@@ -49,7 +49,7 @@ public class LocalFiles implements FileView {
 
     @Override
     public boolean isMountPoint(Path directory) throws IOException {
-        return MountPoints.parse(Files.readString(Path.of(MountPoints.FILE))).has(directory.toRealPath());
+        return MountPoints.parse(Files.readString(Path.of(MountPoints.FILE))).contains(directory.toRealPath());
     }
 
     @Override
@@ -59,18 +59,20 @@ public class LocalFiles implements FileView {
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        Path there = path;
-        while (!disk.exists(there)) {
-            there = there.getParent();
+        Path existing = path;
+        while (!disk.exists(existing)) {
+            existing = existing.getParent();
         }
-        return disk.usableBytes(there);
+        return disk.usableBytes(existing);
     }
 
     /** Whatever the umask is, the user of the service can enter them. */
     void createDirectories(Path directory) throws IOException {
         List<Path> missing = new ArrayList<>();
-        for (Path at = directory.toAbsolutePath(); at != null && !disk.exists(at); at = at.getParent()) {
-            missing.add(at);
+        for (Path ancestor = directory.toAbsolutePath();
+                ancestor != null && !disk.exists(ancestor);
+                ancestor = ancestor.getParent()) {
+            missing.add(ancestor);
         }
         disk.createDirectories(directory);
         for (Path created : missing) {
@@ -105,8 +107,8 @@ public class LocalFiles implements FileView {
     }
 
     @Override
-    public boolean hasContents(Path directory, Set<String> except) throws IOException {
-        return !contents(directory, except).isEmpty();
+    public boolean hasContents(Path directory, Set<String> excluded) throws IOException {
+        return !contents(directory, excluded).isEmpty();
     }
 
     @Override
@@ -118,9 +120,9 @@ public class LocalFiles implements FileView {
         return bytes;
     }
 
-    private List<Path> contents(Path directory, Set<String> except) throws IOException {
+    private List<Path> contents(Path directory, Set<String> excluded) throws IOException {
         return disk.list(directory).stream()
-                .filter(path -> !except.contains(path.getFileName().toString()))
+                .filter(path -> !excluded.contains(path.getFileName().toString()))
                 .toList();
     }
 
@@ -128,10 +130,10 @@ public class LocalFiles implements FileView {
      * Moves what is in one directory into another one of the same file system, one after the other, and replaces
      * nothing. After a failure some are here and some there; repeated, it moves the rest.
      *
-     * @param except names that stay
+     * @param excluded names that stay
      */
-    void moveContents(Path from, Path to, Set<String> except) throws IOException {
-        for (Path path : contents(from, except)) {
+    void moveContents(Path from, Path to, Set<String> excluded) throws IOException {
+        for (Path path : contents(from, excluded)) {
             Path target = to.resolve(path.getFileName());
             if (disk.exists(target)) {
                 throw new FileAlreadyExistsException(target.toString());
@@ -161,7 +163,7 @@ public class LocalFiles implements FileView {
      * Gives a new tree to whom the data directory belongs, with its mode; where there is none, to the service's account
      * if there is one.
      */
-    void giveToOwnerOf(Path dataDirectory, Path tree) throws IOException {
+    void copyOwnership(Path dataDirectory, Path tree) throws IOException {
         Ownership.forDirectory(dataDirectory).applyTo(tree);
         Files.setPosixFilePermissions(tree, Ownership.modeFor(dataDirectory));
     }
@@ -171,13 +173,13 @@ public class LocalFiles implements FileView {
      *
      * @throws OfflineException if an agent is using it
      */
-    Closeable claim(Path dataDirectory) throws IOException {
+    Closeable lock(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(LOCK_FILE);
         if (!Files.exists(file)) {
             return () -> {};
         }
         FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-        if (!isFree(channel)) {
+        if (!tryLock(channel)) {
             channel.close();
             throw new OfflineException(
                     AgentExitCode.IN_USE,
@@ -187,7 +189,7 @@ public class LocalFiles implements FileView {
         return channel;
     }
 
-    private static boolean isFree(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException heldByThisProcess) {

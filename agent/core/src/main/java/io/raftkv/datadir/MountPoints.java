@@ -22,19 +22,19 @@ public record MountPoints(Set<Path> paths) {
                 .lines()
                 .map(line -> line.split(" "))
                 .filter(fields -> fields.length > MOUNT_POINT)
-                .map(fields -> Path.of(unescaped(fields[MOUNT_POINT])))
+                .map(fields -> Path.of(unescape(fields[MOUNT_POINT])))
                 .collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Blanks, line ends and backslashes stand there as three octal digits. */
-    private static String unescaped(String field) {
+    private static String unescape(String field) {
         return ESCAPE.matcher(field)
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(escape.group(1), OCTAL))));
     }
 
     /** @param directory without links on the way */
-    public boolean has(Path directory) {
+    public boolean contains(Path directory) {
         return paths.contains(directory);
     }
 }

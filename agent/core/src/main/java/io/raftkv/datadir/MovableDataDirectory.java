@@ -20,28 +20,28 @@ public final class MovableDataDirectory {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     /** What belongs to a mounted directory or its file system, and not to the data in it. */
-    static final Set<String> STAYS = Set.of("set-aside", LocalFiles.LOCK_FILE, "lost+found");
+    static final Set<String> NON_DATA_ENTRIES = Set.of("set-aside", LocalFiles.LOCK_FILE, "lost+found");
 
-    static final Set<String> NOTHING = Set.of();
+    static final Set<String> NO_EXCLUSIONS = Set.of();
 
     private final FileView files;
     private final DataMover mover;
-    private final DataLocation place;
+    private final DataLocation location;
 
     /** @param files on the machine where the directory lies, as is what the mover moves */
-    public MovableDataDirectory(FileView files, DataMover mover, DataLocation place) {
+    public MovableDataDirectory(FileView files, DataMover mover, DataLocation location) {
         this.files = files;
         this.mover = mover;
-        this.place = place;
+        this.location = location;
     }
 
-    public DataLocation place() {
-        return place;
+    public DataLocation location() {
+        return location;
     }
 
     /** @return where data is kept that an agent has written since, if any was in the way */
     public Optional<Path> move(DataMove move) throws IOException {
-        return mover.move(move, place);
+        return mover.move(move, location);
     }
 
     /**
@@ -52,19 +52,20 @@ public final class MovableDataDirectory {
      * @throws OfflineException for a link to a directory that can be renamed: the new data would come to lie beside the link,
      *     perhaps on a smaller disk
      */
-    public static Optional<Path> asideFor(FileView files, Path data, Instant now) throws IOException {
-        return asideFor(files, data, ".backup.", now);
+    public static Optional<Path> setAsidePath(FileView files, Path data, Instant now) throws IOException {
+        return setAsidePath(files, data, ".backup.", now);
     }
 
     /**
      * The same, for the data of a member that the cluster goes on without. An agent founds no empty cluster beside a
      * {@code .backup.}; beside this it does.
      */
-    public static Optional<Path> asideForRemoved(FileView files, Path data, Instant now) throws IOException {
-        return asideFor(files, data, DataLocation.REMOVED, now);
+    public static Optional<Path> setAsidePathForRemoved(FileView files, Path data, Instant now) throws IOException {
+        return setAsidePath(files, data, DataLocation.REMOVED, now);
     }
 
-    private static Optional<Path> asideFor(FileView files, Path data, String mark, Instant now) throws IOException {
+    private static Optional<Path> setAsidePath(FileView files, Path data, String infix, Instant now)
+            throws IOException {
         if (!files.exists(data)) {
             return Optional.empty();
         }
@@ -77,46 +78,46 @@ public final class MovableDataDirectory {
                     "specify " + target.get()
                             + " as the data directory: --data-dir, or data_dir of the node in the context");
         }
-        Path surroundings = mounted ? DataLocation.within(data) : data.getParent();
-        String name = data.getFileName() + mark + SUFFIX.format(now);
-        Path aside = surroundings.resolve(name);
+        Path parent = mounted ? DataLocation.setAsideRoot(data) : data.getParent();
+        String name = data.getFileName() + infix + SUFFIX.format(now);
+        Path aside = parent.resolve(name);
         for (int number = 2; files.exists(aside); number++) {
-            aside = surroundings.resolve(name + "-" + number);
+            aside = parent.resolve(name + "-" + number);
         }
         return Optional.of(aside);
     }
 
     /** Whether there is anything in the data directory that could be lost or get in the way. */
-    public boolean isTaken() throws IOException {
-        if (place.isMounted()) {
-            return !isSettled() || files.hasContents(place.data(), STAYS);
+    public boolean isOccupied() throws IOException {
+        if (location.isMounted()) {
+            return !isSettled() || files.hasContents(location.data(), NON_DATA_ENTRIES);
         }
         // An empty directory is as good as none; it may be all that its agent is allowed to have there.
-        return files.exists(place.data()) && files.hasContents(place.data(), NOTHING);
+        return files.exists(location.data()) && files.hasContents(location.data(), NO_EXCLUSIONS);
     }
 
     /** Whether no move of a mounted directory's content was interrupted. */
     boolean isSettled() throws IOException {
-        return !place.isMounted() || !files.exists(place.moving());
+        return !location.isMounted() || !files.exists(location.moving());
     }
 
     /** Also after the unpacked directory was put in place. */
     public boolean isUnpacked() throws IOException {
-        return files.exists(place.staging());
+        return files.exists(location.staging());
     }
 
-    public boolean isInPlace() throws IOException {
-        return isUnpacked() && !files.exists(place.unpacked()) && isSettled();
+    public boolean isInstalled() throws IOException {
+        return isUnpacked() && !files.exists(location.unpacked()) && isSettled();
     }
 
     /** Whether what is at the data directory's name is not the data from before: that is aside, or never was. */
     public boolean isSetAside() throws IOException {
-        return place.aside().isEmpty() || files.exists(place.aside().get());
+        return location.aside().isEmpty() || files.exists(location.aside().get());
     }
 
     /** Whether an agent has worked there since the old data was set aside: it may have a vote in the new epoch. */
-    public boolean hasBegunAnew() throws IOException {
-        return isSetAside() && wasOpened(place.data());
+    public boolean wasOpenedAfterSetAside() throws IOException {
+        return isSetAside() && wasOpened(location.data());
     }
 
     /**

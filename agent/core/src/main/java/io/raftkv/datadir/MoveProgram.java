@@ -20,10 +20,10 @@ public final class MoveProgram {
     private MoveProgram() {}
 
     /** What {@link #run} understands. */
-    public static List<String> arguments(DataMove move, DataLocation place) {
+    public static List<String> arguments(DataMove move, DataLocation location) {
         List<String> arguments =
-                List.of(move.name(), place.operation(), place.data().toString());
-        return place.aside()
+                List.of(move.name(), location.operation(), location.data().toString());
+        return location.aside()
                 .map(aside -> List.of(arguments.get(0), arguments.get(1), arguments.get(2), aside.toString()))
                 .orElse(arguments);
     }
@@ -46,10 +46,10 @@ public final class MoveProgram {
         }
         Optional<Path> aside =
                 arguments.stream().skip(ARGUMENTS_MIN).findFirst().map(Path::of);
-        DataLocation place = new DataLocation(Path.of(arguments.get(2)), aside, arguments.get(1));
+        DataLocation location = new DataLocation(Path.of(arguments.get(2)), aside, arguments.get(1));
         try {
             LocalDataMover.of(LocalDataMover.FILES)
-                    .move(DataMove.valueOf(arguments.get(0)), place)
+                    .move(DataMove.valueOf(arguments.get(0)), location)
                     .ifPresent(out::println);
             return AgentExitCode.OK;
         } catch (OfflineException e) {

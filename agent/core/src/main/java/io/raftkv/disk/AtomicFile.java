@@ -43,7 +43,7 @@ public final class AtomicFile {
         }
         try (DiskFile opened = disk.create(temporary)) {
             opened.write(ByteBuffer.wrap(content), 0);
-            opened.force();
+            opened.sync();
         }
         disk.rename(temporary, file);
         disk.syncDirectory(file.getParent());
@@ -60,11 +60,11 @@ public final class AtomicFile {
             return Optional.empty();
         }
         disk.syncDirectory(file.getParent());
-        return look();
+        return readWithoutSync();
     }
 
     /** As {@link #read}, but a power cut may take back what is found: for those who look often and keep nothing. */
-    public Optional<byte[]> look() throws IOException {
+    public Optional<byte[]> readWithoutSync() throws IOException {
         try (DiskFile opened = disk.openForReading(file)) {
             long size = opened.size();
             if (size > SIZE_BYTES_MAX) {

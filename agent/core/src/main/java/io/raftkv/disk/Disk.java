@@ -50,7 +50,7 @@ public interface Disk {
     /**
      * Forces the entries of a directory: what was created, renamed or deleted in it.
      *
-     * @throws FsyncFailedException if that failed; final, as for {@link DiskFile#force}
+     * @throws FsyncFailedException if that failed; final, as for {@link DiskFile#sync}
      */
     void syncDirectory(Path directory) throws IOException;
 

@@ -17,7 +17,7 @@ public interface DiskFile extends Closeable {
      *
      * @throws FsyncFailedException if that failed; final: the caller must stop using the file
      */
-    void force() throws IOException;
+    void sync() throws IOException;
 
     void truncate(long sizeBytes) throws IOException;
 

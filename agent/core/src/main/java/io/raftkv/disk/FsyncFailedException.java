@@ -17,7 +17,7 @@ public final class FsyncFailedException extends IOException {
     }
 
     /** Whether a failure was caused by a failed force. */
-    public static boolean isBehind(Throwable failure) {
+    public static boolean isCauseOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof FsyncFailedException) {
                 return true;

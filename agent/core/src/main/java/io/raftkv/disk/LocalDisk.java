@@ -64,7 +64,7 @@ public final class LocalDisk implements Disk {
             current = current.getParent();
         }
         if (current != null && current.getParent() != null) {
-            forceNameOf(current);
+            syncParentOf(current);
         }
         for (Path created : missing) {
             Files.createDirectories(created);
@@ -76,7 +76,7 @@ public final class LocalDisk implements Disk {
      * For a directory that already existed. A killed process may have created it without forcing its name. That cannot
      * be so if it is a mount point, or if this process may not even read the parent directory.
      */
-    private void forceNameOf(Path directory) throws IOException {
+    private void syncParentOf(Path directory) throws IOException {
         Path parent = directory.getParent();
         if (Files.getFileStore(directory).equals(Files.getFileStore(parent)) && Files.isReadable(parent)) {
             syncDirectory(parent);
@@ -152,7 +152,7 @@ public final class LocalDisk implements Disk {
         }
         Uninterruptibly.call(() -> {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                LocalFile.force(channel, true, directory);
+                LocalFile.sync(channel, true, directory);
                 return null;
             }
         });
@@ -179,9 +179,9 @@ public final class LocalDisk implements Disk {
 
         LocalFile(Path path, OpenOption... options) throws IOException {
             this.path = path;
-            Set<OpenOption> chosen = Set.of(options);
-            this.writable = chosen.contains(StandardOpenOption.WRITE);
-            this.channel = Uninterruptibly.call(() -> FileChannel.open(path, chosen));
+            Set<OpenOption> optionSet = Set.of(options);
+            this.writable = optionSet.contains(StandardOpenOption.WRITE);
+            this.channel = Uninterruptibly.call(() -> FileChannel.open(path, optionSet));
             this.sizeBytes = size();
             // We do not know who wrote to it before, and whether that was forced.
             this.sizeChanged = writable;
@@ -189,21 +189,21 @@ public final class LocalDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return Uninterruptibly.call(() -> readOpen(target, position));
+            return Uninterruptibly.call(() -> readWithReopen(target, position));
         }
 
-        private int readOpen(ByteBuffer target, long position) throws IOException {
+        private int readWithReopen(ByteBuffer target, long position) throws IOException {
             boolean interrupted = false;
             try {
                 while (true) {
-                    FileChannel used = channel;
+                    FileChannel current = channel;
                     try {
-                        return used.read(target, position);
+                        return current.read(target, position);
                     } catch (ClosedByInterruptException e) {
                         interrupted = Thread.interrupted() || interrupted;
-                        reopenForReading(used, e);
+                        reopenForReading(current, e);
                     } catch (ClosedChannelException e) {
-                        reopenForReading(used, e);
+                        reopenForReading(current, e);
                     }
                 }
             } finally {
@@ -245,24 +245,24 @@ public final class LocalDisk implements Disk {
             } catch (ClosedChannelException e) {
                 throw e;
             } catch (IOException e) {
-                FileSystemException named = new FileSystemException(
+                FileSystemException withPath = new FileSystemException(
                         path.toString(), null, "writing at byte " + position + " failed: " + e.getMessage());
-                named.initCause(e);
-                throw named;
+                withPath.initCause(e);
+                throw withPath;
             }
         }
 
         /** Within existing blocks, only the data is forced; a new size also needs the inode. */
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             Uninterruptibly.call(() -> {
-                force(channel, sizeChanged, path);
+                sync(channel, sizeChanged, path);
                 return null;
             });
             sizeChanged = false;
         }
 
-        static void force(FileChannel channel, boolean withMetadata, Path path) throws IOException {
+        static void sync(FileChannel channel, boolean withMetadata, Path path) throws IOException {
             try {
                 channel.force(withMetadata);
             } catch (IOException e) {

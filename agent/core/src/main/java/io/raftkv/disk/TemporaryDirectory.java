@@ -12,12 +12,12 @@ import java.nio.file.Path;
 public final class TemporaryDirectory implements Closeable {
     private final Disk disk;
     private final Path path;
-    private final Thread removal = new Thread(this::removeAtExit, "temporary-directory-removal");
+    private final Thread shutdownHook = new Thread(this::removeAtExit, "temporary-directory-removal");
 
     private TemporaryDirectory(Disk disk, Path path) {
         this.disk = disk;
         this.path = path;
-        Runtime.getRuntime().addShutdownHook(removal);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** In the system's directory for such. */
@@ -26,7 +26,7 @@ public final class TemporaryDirectory implements Closeable {
     }
 
     /** @param parent exists */
-    public static TemporaryDirectory in(Path parent, Disk disk, String prefix) throws IOException {
+    public static TemporaryDirectory createIn(Path parent, Disk disk, String prefix) throws IOException {
         return new TemporaryDirectory(disk, Files.createTempDirectory(parent, prefix));
     }
 
@@ -39,8 +39,8 @@ public final class TemporaryDirectory implements Closeable {
     public void close() throws IOException {
         disk.deleteTree(path);
         try {
-            Runtime.getRuntime().removeShutdownHook(removal);
-        } catch (IllegalStateException ending) {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException shuttingDown) {
             // It runs already, and finds nothing.
         }
     }

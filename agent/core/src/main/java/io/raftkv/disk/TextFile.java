@@ -105,7 +105,7 @@ public final class TextFile {
 
     private static final class DecodingReader extends Reader {
         private static final int BUFFER_BYTES = 1 << 16;
-        private static final int LONGEST_MARK = 3;
+        private static final int BOM_BYTES_MAX = 3;
 
         private final String name;
         private final InputStream in;
@@ -113,9 +113,9 @@ public final class TextFile {
         private CharsetDecoder decoder;
         private boolean ended;
         private long line = 1;
-        private boolean afterReturn;
-        private boolean beyondAscii;
-        private char secondHalf;
+        private boolean afterCarriageReturn;
+        private boolean sawNonAscii;
+        private char pendingLowSurrogate;
 
         DecodingReader(String name, InputStream in) {
             this.name = name;
@@ -128,11 +128,11 @@ public final class TextFile {
                 return 0;
             }
             if (decoder == null) {
-                decoder = decoderByMark();
+                decoder = detectDecoder();
             }
-            if (secondHalf != 0) {
-                target[offset] = secondHalf;
-                secondHalf = 0;
+            if (pendingLowSurrogate != 0) {
+                target[offset] = pendingLowSurrogate;
+                pendingLowSurrogate = 0;
                 return 1;
             }
             if (length == 1) {
@@ -147,7 +147,7 @@ public final class TextFile {
                     return count;
                 }
                 if (result.isError()) {
-                    throw fault(result.length());
+                    throw encodingError(result.length());
                 }
                 if (ended) {
                     return -1;
@@ -168,10 +168,10 @@ public final class TextFile {
                 } else if (chars.position() > 0) {
                     countLines(pair, 0, chars.position());
                     target[offset] = pair[0];
-                    secondHalf = pair[1];
+                    pendingLowSurrogate = pair[1];
                     return 1;
                 } else if (result.isError()) {
-                    throw fault(result.length());
+                    throw encodingError(result.length());
                 } else if (ended) {
                     return -1;
                 } else {
@@ -180,8 +180,8 @@ public final class TextFile {
             }
         }
 
-        private CharsetDecoder decoderByMark() throws IOException {
-            while (!ended && bytes.remaining() < LONGEST_MARK) {
+        private CharsetDecoder detectDecoder() throws IOException {
+            while (!ended && bytes.remaining() < BOM_BYTES_MAX) {
                 fill();
             }
             Charset charset = StandardCharsets.UTF_8;
@@ -236,18 +236,18 @@ public final class TextFile {
                                     + " has a zero byte; it looks like UTF-16 without a byte order mark, or is not"
                                     + " text: save the file as UTF-8");
                 }
-                beyondAscii |= each >= 0x80;
-                if (each == '\r' || (each == '\n' && !afterReturn)) {
+                sawNonAscii |= each >= 0x80;
+                if (each == '\r' || (each == '\n' && !afterCarriageReturn)) {
                     line++;
                 }
-                afterReturn = each == '\r';
+                afterCarriageReturn = each == '\r';
             }
         }
 
-        private TextEncodingException fault(int length) {
+        private TextEncodingException encodingError(int length) {
             String charset = decoder.charset().equals(StandardCharsets.UTF_8) ? "UTF-8" : "UTF-16";
             String start = "line " + line + " is not " + charset;
-            if (ended && bytes.remaining() <= length && (beyondAscii || !isSingleByteText())) {
+            if (ended && bytes.remaining() <= length && (sawNonAscii || !isSingleByteText())) {
                 return new TextEncodingException(
                         name, line, start + "; it ends in the middle of a character: the file may be incomplete");
             }

@@ -20,16 +20,16 @@ public final class FileDigest {
         return sha256(disk, path, bytes -> {});
     }
 
-    /** @param pace hears of each piece that was read, and may take its time */
-    static String sha256(Disk disk, Path path, IntConsumer pace) throws IOException {
-        MessageDigest digest = Sha256.start();
+    /** @param throttle hears of each piece that was read, and may take its time */
+    static String sha256(Disk disk, Path path, IntConsumer throttle) throws IOException {
+        MessageDigest digest = Sha256.newDigest();
         try (DiskFile file = disk.openForReading(path)) {
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
             long position = 0;
             while (file.read(buffer.clear(), position) > 0) {
                 position += buffer.position();
                 digest.update(buffer.flip());
-                pace.accept(buffer.limit());
+                throttle.accept(buffer.limit());
             }
         }
         return HexFormat.of().formatHex(digest.digest());

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** Reads and writes manifests. A manifest may come from an archive made by anybody, so its content is not trusted. */
 public final class ManifestFile {
     /** Far larger than any real manifest, far too small to cause problems. */
-    private static final long LARGEST_BYTES = 64 << 20;
+    private static final long MAX_BYTES = 64 << 20;
 
     /**
      * The end of a file with a checksum: a CRC32C over every byte before the comma. What stands in front of it is what
@@ -66,7 +66,7 @@ public final class ManifestFile {
         } catch (SnapshotInvalidException e) {
             throw e;
         } catch (IOException e) {
-            throw new SnapshotInvalidException(origin, "the manifest " + fault(e));
+            throw new SnapshotInvalidException(origin, "the manifest " + describeParseFailure(e));
         }
     }
 
@@ -74,8 +74,8 @@ public final class ManifestFile {
      * What is wrong with JSON that was to be a manifest, as the end of a sentence. What the parser says helps nobody, unless
      * it came as far as our own checks.
      */
-    public static String fault(IOException unread) {
-        return unread instanceof ValueInstantiationException checked && checked.getCause() != null
+    public static String describeParseFailure(IOException failure) {
+        return failure instanceof ValueInstantiationException checked && checked.getCause() != null
                 ? "is not valid: " + checked.getCause().getMessage()
                 : "is corrupt";
     }
@@ -106,7 +106,7 @@ public final class ManifestFile {
     static byte[] readBytes(Disk disk, Path snapshot) throws IOException {
         try (DiskFile file = disk.openForReading(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
             long sizeBytes = file.size();
-            if (sizeBytes > LARGEST_BYTES) {
+            if (sizeBytes > MAX_BYTES) {
                 throw new SnapshotInvalidException(snapshot, "the manifest has " + sizeBytes + " bytes");
             }
             ByteBuffer content = ByteBuffer.allocate((int) sizeBytes);
@@ -126,7 +126,7 @@ public final class ManifestFile {
     public static void write(Disk disk, Path snapshot, byte[] encoded) throws IOException {
         try (DiskFile file = disk.create(snapshot.resolve(SnapshotManifest.FILE_NAME))) {
             file.write(ByteBuffer.wrap(encoded), 0);
-            file.force();
+            file.sync();
         }
     }
 }

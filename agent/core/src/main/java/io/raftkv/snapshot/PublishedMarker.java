@@ -12,11 +12,12 @@ import java.util.Set;
  * @param damage why the file cannot be trusted; then no snapshot counts as known
  */
 record PublishedMarker(Disk disk, FileTime time, Set<String> lines, Optional<String> damage) {
-    boolean isBroughtIn(PublishedSnapshot snapshot) throws IOException {
-        return !lines.contains(PublishedMarkerFile.line(snapshot).strip()) || isYounger(snapshot.directory());
+    boolean isImported(PublishedSnapshot snapshot) throws IOException {
+        return !lines.contains(PublishedMarkerFile.line(snapshot).strip())
+                || isModifiedAfterMarker(snapshot.directory());
     }
 
-    boolean isYounger(Path directory) throws IOException {
+    boolean isModifiedAfterMarker(Path directory) throws IOException {
         Path manifest = directory.resolve(SnapshotManifest.FILE_NAME);
         return disk.lastModified(directory).compareTo(time) > 0
                 || (disk.exists(manifest) && disk.lastModified(manifest).compareTo(time) > 0);

@@ -20,11 +20,12 @@ public record SnapshotCandidate(
 
     /** Highest first: by epoch, then as Raft compares logs. Unusable ones come last, by name. */
     static final Comparator<SnapshotCandidate> HIGHEST_FIRST = Comparator.comparing(SnapshotCandidate::isUsable)
-            .thenComparing(
-                    found -> found.snapshot.map(s -> s.manifest().epoch()).orElse(0L))
-            .thenComparing(found -> found.snapshot.map(s -> s.manifest().term()).orElse(0L))
-            .thenComparing(
-                    found -> found.snapshot.map(s -> s.manifest().index()).orElse(0L))
+            .thenComparing(candidate ->
+                    candidate.snapshot.map(s -> s.manifest().epoch()).orElse(0L))
+            .thenComparing(candidate ->
+                    candidate.snapshot.map(s -> s.manifest().term()).orElse(0L))
+            .thenComparing(candidate ->
+                    candidate.snapshot.map(s -> s.manifest().index()).orElse(0L))
             .reversed()
             .thenComparing(SnapshotCandidate::directory);
 
@@ -38,10 +39,10 @@ public record SnapshotCandidate(
      * @return 0 when neither does
      */
     public long index() {
-        return snapshot.map(published -> published.manifest().index()).orElseGet(this::indexOfName);
+        return snapshot.map(published -> published.manifest().index()).orElseGet(this::indexFromName);
     }
 
-    private long indexOfName() {
+    private long indexFromName() {
         Matcher matcher = NAME.matcher(directory.getFileName().toString());
         return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
     }

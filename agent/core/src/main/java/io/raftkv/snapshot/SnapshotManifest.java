@@ -67,11 +67,11 @@ public record SnapshotManifest(
     }
 
     /** The same data, described for a group with this cluster id, epoch and members. */
-    public SnapshotManifest within(UUID ofCluster, long ofEpoch, List<SnapshotMember> withMembers) {
+    public SnapshotManifest withCluster(UUID newClusterId, long newEpoch, List<SnapshotMember> newMembers) {
         return new SnapshotManifest(
                 formatVersion,
-                ofCluster,
-                ofEpoch,
+                newClusterId,
+                newEpoch,
                 index,
                 term,
                 revision,
@@ -79,7 +79,7 @@ public record SnapshotManifest(
                 keyCount,
                 dataBytes,
                 stateHash,
-                withMembers,
+                newMembers,
                 files,
                 createdMillis,
                 createdBy);
@@ -91,7 +91,7 @@ public record SnapshotManifest(
     }
 
     /** The first difference between this manifest and the state that it describes, if there is one. */
-    public Optional<String> contradiction(StateHeader header) {
+    public Optional<String> findMismatch(StateHeader header) {
         if (!header.applied().equals(position())) {
             return Optional.of("the manifest says " + position() + ", but the state is at " + header.applied());
         }

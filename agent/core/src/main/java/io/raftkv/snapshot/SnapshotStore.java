@@ -29,31 +29,31 @@ public final class SnapshotStore {
     private static final String STAGING_PREFIX = ".staging-";
     private static final String DISCARDED_PREFIX = ".discarded-";
     /** What is hidden, and what every ext4 has at its root. */
-    private static final Pattern STRANGERS_EXPECTED = Pattern.compile("\\..*|lost\\+found");
+    private static final Pattern IGNORED_NAMES = Pattern.compile("\\..*|lost\\+found");
 
     private final Disk disk;
     private final Path directory;
-    private final PublishedMarkerFile mark;
-    private final boolean digests;
+    private final PublishedMarkerFile markerFile;
+    private final boolean verifyDigests;
     private final Map<Path, Integer> holds = new HashMap<>();
-    private long stagings;
+    private long stagingCount;
     /** What the last {@link #prune} was to keep, if it had to leave a held one; else 0. */
-    private int keepOnceReleased;
+    private int deferredKeepCount;
     /** From a change whose failure could not be reported. The next publication reports it, and the node stops. */
-    private IOException forceFailure;
+    private IOException fsyncFailure;
 
     public SnapshotStore(Disk disk, Path dataDirectory) {
         this(disk, dataDirectory, true);
     }
 
-    private SnapshotStore(Disk disk, Path dataDirectory, boolean digests) {
-        this.digests = digests;
+    private SnapshotStore(Disk disk, Path dataDirectory, boolean verifyDigests) {
+        this.verifyDigests = verifyDigests;
         this.disk = disk;
         this.directory = dataDirectory.resolve("snapshots");
-        this.mark = new PublishedMarkerFile(disk, dataDirectory);
+        this.markerFile = new PublishedMarkerFile(disk, dataDirectory);
     }
 
-    /** For looking only: a snapshot to build on is verified no further than {@link #found} does. */
+    /** For looking only: a snapshot to build on is verified no further than {@link #candidates} does. */
     public static SnapshotStore withoutDigests(Disk disk, Path dataDirectory) {
         return new SnapshotStore(disk, dataDirectory, false);
     }
@@ -81,16 +81,16 @@ public final class SnapshotStore {
     }
 
     /** Every directory {@code snapshot-…}, usable ones first and the highest of them at the top; verified QUICK. */
-    public List<SnapshotCandidate> found() throws IOException {
-        PublishedMarker published = mark.read();
-        List<SnapshotCandidate> found = new ArrayList<>();
+    public List<SnapshotCandidate> candidates() throws IOException {
+        PublishedMarker published = markerFile.read();
+        List<SnapshotCandidate> candidates = new ArrayList<>();
         for (Path path : disk.list(directory)) {
             if (path.getFileName().toString().startsWith(PREFIX) && disk.isDirectory(path)) {
-                found.add(look(path, published));
+                candidates.add(inspect(path, published));
             }
         }
-        found.sort(SnapshotCandidate.HIGHEST_FIRST);
-        return found;
+        candidates.sort(SnapshotCandidate.HIGHEST_FIRST);
+        return candidates;
     }
 
     /**
@@ -99,8 +99,8 @@ public final class SnapshotStore {
      *
      * @return the same, or rejected with what is wrong
      */
-    public SnapshotCandidate verifiedToBuildOn(SnapshotCandidate candidate) throws IOException {
-        if (!candidate.isUsable() || !digests) {
+    public SnapshotCandidate verifyForStartup(SnapshotCandidate candidate) throws IOException {
+        if (!candidate.isUsable() || !verifyDigests) {
             return candidate;
         }
         try {
@@ -113,21 +113,21 @@ public final class SnapshotStore {
     }
 
     /** Why the file {@code published} cannot be trusted, if so. */
-    public Optional<String> markDamage() throws IOException {
-        return mark.read().damage();
+    public Optional<String> markerDamage() throws IOException {
+        return markerFile.read().damage();
     }
 
     /** Files and directories here that are not snapshots, for example a copy that went one level too deep. */
-    public List<Path> strangers() throws IOException {
-        List<Path> strangers = new ArrayList<>();
+    public List<Path> unexpectedFiles() throws IOException {
+        List<Path> unexpectedFiles = new ArrayList<>();
         for (Path path : disk.list(directory)) {
             String name = path.getFileName().toString();
-            boolean expected = STRANGERS_EXPECTED.matcher(name).matches();
+            boolean expected = IGNORED_NAMES.matcher(name).matches();
             if (!expected && !(name.startsWith(PREFIX) && disk.isDirectory(path))) {
-                strangers.add(path);
+                unexpectedFiles.add(path);
             }
         }
-        return strangers;
+        return unexpectedFiles;
     }
 
     /** The highest usable snapshot. */
@@ -141,45 +141,45 @@ public final class SnapshotStore {
      * would silently undo a restore. None is chosen either if the file that distinguishes them is damaged.
      */
     public SnapshotSelection choose() throws IOException {
-        List<SnapshotCandidate> found = found();
-        Optional<String> markDamage = markDamage();
-        if (markDamage.isPresent() && found.size() > 1) {
-            String reason =
-                    markDamage.get() + ", so the node cannot tell whether an operator restored this snapshot. Keep only"
-                            + " the one that you want in snapshots/, or delete that file to use the newest one";
+        List<SnapshotCandidate> candidates = candidates();
+        Optional<String> markerDamage = markerDamage();
+        if (markerDamage.isPresent() && candidates.size() > 1) {
+            String reason = markerDamage.get()
+                    + ", so the node cannot tell whether an operator restored this snapshot. Keep only"
+                    + " the one that you want in snapshots/, or delete that file to use the newest one";
             return new SnapshotSelection(
                     Optional.empty(),
                     false,
-                    found.stream().map(each -> each.rejected(reason)).toList());
+                    candidates.stream().map(each -> each.rejected(reason)).toList());
         }
-        boolean broughtIn = found.stream().anyMatch(SnapshotCandidate::broughtIn);
+        boolean imported = candidates.stream().anyMatch(SnapshotCandidate::broughtIn);
         Optional<PublishedSnapshot> chosen = Optional.empty();
         List<SnapshotCandidate> others = new ArrayList<>();
-        for (SnapshotCandidate candidate : found) {
-            boolean eligible = chosen.isEmpty() && candidate.broughtIn() == broughtIn;
-            SnapshotCandidate checked = eligible ? verifiedToBuildOn(candidate) : candidate;
+        for (SnapshotCandidate candidate : candidates) {
+            boolean eligible = chosen.isEmpty() && candidate.broughtIn() == imported;
+            SnapshotCandidate checked = eligible ? verifyForStartup(candidate) : candidate;
             if (eligible && checked.isUsable()) {
                 chosen = checked.snapshot();
             } else {
                 others.add(checked);
             }
         }
-        return new SnapshotSelection(chosen, broughtIn, others);
+        return new SnapshotSelection(chosen, imported, others);
     }
 
     /**
      * Declares all snapshots here to be this node's own. Call it after a start has used the copied one and set the
      * others aside. Publishing does the same.
      */
-    public synchronized void acknowledge() throws IOException {
-        mark.write(usable().toList());
+    public synchronized void markAllPublished() throws IOException {
+        markerFile.write(usable().toList());
     }
 
     /** An unused name in this directory, under which a snapshot can be built. */
     public synchronized Path newStaging() throws IOException {
         disk.createDirectories(directory);
-        stagings++;
-        return directory.resolve(STAGING_PREFIX + ProcessHandle.current().pid() + "-" + stagings);
+        stagingCount++;
+        return directory.resolve(STAGING_PREFIX + ProcessHandle.current().pid() + "-" + stagingCount);
     }
 
     /**
@@ -190,21 +190,21 @@ public final class SnapshotStore {
      * @throws SnapshotInvalidException if a different or damaged snapshot of that index is in the way
      */
     public synchronized PublishedSnapshot publish(Path staging, SnapshotManifest manifest) throws IOException {
-        if (forceFailure != null) {
-            throw new IOException("an earlier change in " + directory + " was not synced to disk", forceFailure);
+        if (fsyncFailure != null) {
+            throw new IOException("an earlier change in " + directory + " was not synced to disk", fsyncFailure);
         }
         byte[] encoded = ManifestFile.encode(manifest);
         Path target = directory.resolve(PREFIX + manifest.index());
         if (disk.exists(target)) {
-            PublishedSnapshot present = sameState(target, manifest);
+            PublishedSnapshot existing = requireSameState(target, manifest);
             disk.deleteTree(staging);
-            return present;
+            return existing;
         }
         ManifestFile.write(disk, staging, encoded);
         disk.syncDirectory(staging);
         PublishedSnapshot published = new PublishedSnapshot(target, manifest, FileDigest.sha256(encoded));
         // Before the rename. If there is a crash in between, our own snapshot must not look like a copied one.
-        mark.write(Stream.concat(usable(), Stream.of(published)).toList());
+        markerFile.write(Stream.concat(usable(), Stream.of(published)).toList());
         disk.rename(staging, target);
         disk.syncDirectory(directory);
         return published;
@@ -226,12 +226,12 @@ public final class SnapshotStore {
 
     private synchronized void release(Path path) {
         holds.computeIfPresent(path, (held, count) -> count == 1 ? null : count - 1);
-        if (keepOnceReleased > 0 && !holds.containsKey(path)) {
+        if (deferredKeepCount > 0 && !holds.containsKey(path)) {
             try {
-                prune(keepOnceReleased);
+                prune(deferredKeepCount);
             } catch (IOException e) {
                 log.warn("cannot delete old snapshots reason={}", e.toString());
-                forceFailure = FsyncFailedException.isBehind(e) ? e : forceFailure;
+                fsyncFailure = FsyncFailedException.isCauseOf(e) ? e : fsyncFailure;
             }
         }
     }
@@ -245,10 +245,10 @@ public final class SnapshotStore {
     public synchronized int prune(int keep) throws IOException {
         Check.argument(keep >= 1, "at least the newest snapshot is kept: %s", keep);
         int deleted = 0;
-        keepOnceReleased = 0;
+        deferredKeepCount = 0;
         for (PublishedSnapshot snapshot : usable().skip(keep).toList()) {
             if (holds.containsKey(snapshot.directory())) {
-                keepOnceReleased = keep;
+                deferredKeepCount = keep;
                 continue;
             }
             // If it were deleted under its own name, a crash would leave a damaged snapshot for the next start.
@@ -273,10 +273,10 @@ public final class SnapshotStore {
     }
 
     private Stream<PublishedSnapshot> usable() throws IOException {
-        return found().stream().flatMap(found -> found.snapshot().stream());
+        return candidates().stream().flatMap(candidates -> candidates.snapshot().stream());
     }
 
-    private SnapshotCandidate look(Path path, PublishedMarker published) throws IOException {
+    private SnapshotCandidate inspect(Path path, PublishedMarker published) throws IOException {
         try {
             SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, path);
             if (!path.getFileName().toString().equals(PREFIX + manifest.index())) {
@@ -284,19 +284,19 @@ public final class SnapshotStore {
             }
             PublishedSnapshot snapshot =
                     new PublishedSnapshot(path, manifest, FileDigest.sha256(ManifestFile.readBytes(disk, path)));
-            return new SnapshotCandidate(path, Optional.of(snapshot), "", published.isBroughtIn(snapshot));
+            return new SnapshotCandidate(path, Optional.of(snapshot), "", published.isImported(snapshot));
         } catch (SnapshotInvalidException e) {
-            return new SnapshotCandidate(path, Optional.empty(), e.reason(), published.isYounger(path));
+            return new SnapshotCandidate(path, Optional.empty(), e.reason(), published.isModifiedAfterMarker(path));
         }
     }
 
-    private PublishedSnapshot sameState(Path target, SnapshotManifest manifest) throws IOException {
-        SnapshotManifest present = SnapshotVerification.QUICK.verify(disk, target);
-        if (!present.position().equals(manifest.position())
-                || !present.clusterId().equals(manifest.clusterId())
-                || !present.stateHash().equals(manifest.stateHash())) {
+    private PublishedSnapshot requireSameState(Path target, SnapshotManifest manifest) throws IOException {
+        SnapshotManifest existing = SnapshotVerification.QUICK.verify(disk, target);
+        if (!existing.position().equals(manifest.position())
+                || !existing.clusterId().equals(manifest.clusterId())
+                || !existing.stateHash().equals(manifest.stateHash())) {
             throw new SnapshotInvalidException(target, "there is already another snapshot with the same index");
         }
-        return new PublishedSnapshot(target, present, FileDigest.sha256(ManifestFile.readBytes(disk, target)));
+        return new PublishedSnapshot(target, existing, FileDigest.sha256(ManifestFile.readBytes(disk, target)));
     }
 }

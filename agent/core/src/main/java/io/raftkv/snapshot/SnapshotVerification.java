@@ -23,7 +23,7 @@ public enum SnapshotVerification {
     /** SHA-256 of every byte too: when it was published, received, or brought in by an operator. */
     FULL(Long.MAX_VALUE);
 
-    private static final IntConsumer AT_ONCE = bytes -> {};
+    private static final IntConsumer UNTHROTTLED = bytes -> {};
     private static final String TABLE_SUFFIX = ".sst";
 
     private final long digestedTableBytes;
@@ -38,22 +38,22 @@ public enum SnapshotVerification {
      */
     public SnapshotManifest verify(Disk disk, Path snapshot) throws IOException {
         SnapshotManifest manifest = ManifestFile.read(disk, snapshot);
-        long left = digestedTableBytes;
+        long remainingBytes = digestedTableBytes;
         for (SnapshotFileEntry entry : manifest.files()) {
             boolean table = entry.name().endsWith(TABLE_SUFFIX);
-            verify(disk, snapshot, entry, table ? entry.sizeBytes() <= left : this != QUICK, AT_ONCE);
-            left -= table ? Math.min(left, entry.sizeBytes()) : 0;
+            verify(disk, snapshot, entry, table ? entry.sizeBytes() <= remainingBytes : this != QUICK, UNTHROTTLED);
+            remainingBytes -= table ? Math.min(remainingBytes, entry.sizeBytes()) : 0;
         }
         return manifest;
     }
 
     /** Checks the size and SHA-256 of one file of a snapshot. */
     public static void verifyFile(Disk disk, Path snapshot, SnapshotFileEntry entry) throws IOException {
-        verify(disk, snapshot, entry, true, AT_ONCE);
+        verify(disk, snapshot, entry, true, UNTHROTTLED);
     }
 
     /** The same as a question. */
-    public boolean isPassedBy(Disk disk, Path snapshot) throws IOException {
+    public boolean isValid(Disk disk, Path snapshot) throws IOException {
         try {
             verify(disk, snapshot);
             return true;
@@ -69,16 +69,16 @@ public enum SnapshotVerification {
      * @throws IOException if a file cannot be read
      */
     public List<String> problems(Disk disk, Path snapshot) throws IOException {
-        return problems(disk, snapshot, AT_ONCE);
+        return problems(disk, snapshot, UNTHROTTLED);
     }
 
-    /** @param pace hears of each piece that was read, and may take its time */
-    public List<String> problems(Disk disk, Path snapshot, IntConsumer pace) throws IOException {
+    /** @param throttle hears of each piece that was read, and may take its time */
+    public List<String> problems(Disk disk, Path snapshot, IntConsumer throttle) throws IOException {
         List<String> problems = new ArrayList<>();
         try {
             for (SnapshotFileEntry entry : ManifestFile.read(disk, snapshot).files()) {
                 try {
-                    verify(disk, snapshot, entry, this == FULL, pace);
+                    verify(disk, snapshot, entry, this == FULL, throttle);
                 } catch (SnapshotInvalidException e) {
                     problems.add(e.reason());
                 }
@@ -89,7 +89,7 @@ public enum SnapshotVerification {
         return problems;
     }
 
-    private static void verify(Disk disk, Path snapshot, SnapshotFileEntry entry, boolean digest, IntConsumer pace)
+    private static void verify(Disk disk, Path snapshot, SnapshotFileEntry entry, boolean digest, IntConsumer throttle)
             throws IOException {
         Path file = snapshot.resolve(entry.name());
         if (!disk.exists(file) || disk.isDirectory(file)) {
@@ -100,7 +100,7 @@ public enum SnapshotVerification {
             throw new SnapshotInvalidException(
                     snapshot, "file " + entry.name() + " has " + sizeBytes + " bytes instead of " + entry.sizeBytes());
         }
-        if (digest && !FileDigest.sha256(disk, file, pace).equals(entry.sha256())) {
+        if (digest && !FileDigest.sha256(disk, file, throttle).equals(entry.sha256())) {
             throw new SnapshotInvalidException(
                     snapshot, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
         }

@@ -116,7 +116,7 @@ public record CertificateChain(List<X509Certificate> certificates, List<X509Cert
 
     static boolean issued(X509Certificate issuer, X509Certificate certificate) {
         return issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())
-                && PemFiles.isSigned(certificate, List.of(issuer));
+                && PemFiles.isSignedByAny(certificate, List.of(issuer));
     }
 
     static boolean isSelfSigned(X509Certificate certificate) {

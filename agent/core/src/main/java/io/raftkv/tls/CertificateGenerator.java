@@ -56,10 +56,10 @@ public record CertificateGenerator(Instant from, Instant until) {
     private static final byte[] BASIC_CONSTRAINTS = hex("0603551d13");
     private static final byte[] AUTHORITY_KEY_ID = hex("0603551d23");
     private static final byte[] EXTENDED_KEY_USAGE = hex("0603551d25");
-    private static final byte[] SIGNS_DATA = hex("03020780");
-    private static final byte[] SIGNS_CERTIFICATES = hex("03020106");
-    private static final byte[] AS_SERVER = hex("06082b06010505070301");
-    private static final byte[] AS_CLIENT = hex("06082b06010505070302");
+    private static final byte[] DIGITAL_SIGNATURE = hex("03020780");
+    private static final byte[] CERT_AND_CRL_SIGN = hex("03020106");
+    private static final byte[] SERVER_AUTH = hex("06082b06010505070301");
+    private static final byte[] CLIENT_AUTH = hex("06082b06010505070302");
 
     private static final int SERIAL_BITS = 126;
     private static final int KEY_ID_BYTES = 20;
@@ -70,14 +70,14 @@ public record CertificateGenerator(Instant from, Instant until) {
 
     /** A CA, which signs itself. */
     public IssuedCertificate authority(String name) {
-        KeyPair keys = newKeys();
-        return signed(
+        KeyPair keys = generateKeyPair();
+        return sign(
                 name,
                 keys,
                 subject(name),
                 keys.getPrivate(),
                 critical(BASIC_CONSTRAINTS, sequence(TRUE)),
-                critical(KEY_USAGE, SIGNS_CERTIFICATES),
+                critical(KEY_USAGE, CERT_AND_CRL_SIGN),
                 extension(SUBJECT_KEY_ID, octets(keyId(keys.getPublic()))));
     }
 
@@ -85,7 +85,7 @@ public record CertificateGenerator(Instant from, Instant until) {
      * The name and key of one CA, signed by another: a cross certificate (RFC 5280, section 3.2). Whoever trusts the signer
      * takes the certificates of that CA, if this one is shown with them.
      */
-    public X509Certificate crossSigned(IssuedCertificate signer, X509Certificate authority) {
+    public X509Certificate crossSign(IssuedCertificate signer, X509Certificate authority) {
         X509Certificate issuer = signer.certificate();
         return certificate(
                 authority.getSubjectX500Principal().getEncoded(),
@@ -93,7 +93,7 @@ public record CertificateGenerator(Instant from, Instant until) {
                 issuer.getSubjectX500Principal().getEncoded(),
                 signer.key(),
                 critical(BASIC_CONSTRAINTS, sequence(TRUE)),
-                critical(KEY_USAGE, SIGNS_CERTIFICATES),
+                critical(KEY_USAGE, CERT_AND_CRL_SIGN),
                 extension(SUBJECT_KEY_ID, octets(keyId(authority.getPublicKey()))),
                 extension(AUTHORITY_KEY_ID, sequence(element(KEY_ID, keyId(issuer.getPublicKey())))));
     }
@@ -103,42 +103,44 @@ public record CertificateGenerator(Instant from, Instant until) {
      *
      * @param hosts names and addresses under which it is reached; each {@link CertificateNames#isHost is a host}
      */
-    public IssuedCertificate node(IssuedCertificate authority, String name, List<String> hosts) {
+    public IssuedCertificate issueNode(IssuedCertificate authority, String name, List<String> hosts) {
         Check.argument(!hosts.isEmpty(), "the certificate of %s names no host", name);
         byte[][] names =
                 hosts.stream().map(CertificateGenerator::alternativeName).toArray(byte[][]::new);
-        return holder(authority, name, sequence(AS_SERVER, AS_CLIENT), extension(ALTERNATIVE_NAMES, sequence(names)));
+        return issueLeaf(
+                authority, name, sequence(SERVER_AUTH, CLIENT_AUTH), extension(ALTERNATIVE_NAMES, sequence(names)));
     }
 
     /** It names no host, and no server can use it. */
-    public IssuedCertificate client(IssuedCertificate authority, String name) {
-        return holder(authority, name, sequence(AS_CLIENT), new byte[0]);
+    public IssuedCertificate issueClient(IssuedCertificate authority, String name) {
+        return issueLeaf(authority, name, sequence(CLIENT_AUTH), new byte[0]);
     }
 
-    private IssuedCertificate holder(IssuedCertificate authority, String name, byte[] uses, byte[] names) {
-        KeyPair keys = newKeys();
+    private IssuedCertificate issueLeaf(
+            IssuedCertificate authority, String name, byte[] extendedKeyUsage, byte[] names) {
+        KeyPair keys = generateKeyPair();
         X509Certificate issuer = authority.certificate();
-        return signed(
+        return sign(
                 name,
                 keys,
                 issuer.getSubjectX500Principal().getEncoded(),
                 authority.key(),
                 critical(BASIC_CONSTRAINTS, sequence()),
-                critical(KEY_USAGE, SIGNS_DATA),
-                extension(EXTENDED_KEY_USAGE, uses),
+                critical(KEY_USAGE, DIGITAL_SIGNATURE),
+                extension(EXTENDED_KEY_USAGE, extendedKeyUsage),
                 extension(SUBJECT_KEY_ID, octets(keyId(keys.getPublic()))),
                 extension(AUTHORITY_KEY_ID, sequence(element(KEY_ID, keyId(issuer.getPublicKey())))),
                 names);
     }
 
     /** Whether an authority is one of ours: others name their key in another way, which ours would not repeat. */
-    public static boolean hasMade(X509Certificate authority) {
+    public static boolean isGeneratedCa(X509Certificate authority) {
         return authority.getPublicKey().getAlgorithm().equals("EC")
                 && Arrays.equals(
                         authority.getExtensionValue("2.5.29.14"), octets(octets(keyId(authority.getPublicKey()))));
     }
 
-    private IssuedCertificate signed(
+    private IssuedCertificate sign(
             String name, KeyPair keys, byte[] issuer, PrivateKey issuerKey, byte[]... extensions) {
         return new IssuedCertificate(
                 certificate(subject(name), keys.getPublic(), issuer, issuerKey, extensions), keys.getPrivate());
@@ -160,15 +162,15 @@ public record CertificateGenerator(Instant from, Instant until) {
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(issuerKey);
             signature.update(content);
-            byte[] whole = sequence(content, ECDSA_WITH_SHA256, element(BIT_STRING, new byte[1], signature.sign()));
+            byte[] encoded = sequence(content, ECDSA_WITH_SHA256, element(BIT_STRING, new byte[1], signature.sign()));
             return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole));
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
         } catch (GeneralSecurityException e) {
             throw new InvariantViolation("cannot sign a certificate", e);
         }
     }
 
-    private static KeyPair newKeys() {
+    private static KeyPair generateKeyPair() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -198,15 +200,15 @@ public record CertificateGenerator(Instant from, Instant until) {
     }
 
     private static byte[] keyId(PublicKey key) {
-        return Arrays.copyOf(Sha256.start().digest(key.getEncoded()), KEY_ID_BYTES);
+        return Arrays.copyOf(Sha256.newDigest().digest(key.getEncoded()), KEY_ID_BYTES);
     }
 
-    private static byte[] extension(byte[] kind, byte[] value) {
-        return sequence(kind, octets(value));
+    private static byte[] extension(byte[] oid, byte[] value) {
+        return sequence(oid, octets(value));
     }
 
-    private static byte[] critical(byte[] kind, byte[] value) {
-        return sequence(kind, TRUE, octets(value));
+    private static byte[] critical(byte[] oid, byte[] value) {
+        return sequence(oid, TRUE, octets(value));
     }
 
     private static byte[] hex(String digits) {

@@ -67,15 +67,15 @@ public record CertificateNames(List<String> names) {
 
     /** Returns the issuer's name for messages. */
     public static String issuer(X509Certificate certificate) {
-        return shortened(certificate.getIssuerX500Principal().getName());
+        return shorten(certificate.getIssuerX500Principal().getName());
     }
 
     /** Returns the subject's name for messages. */
     public static String subject(X509Certificate certificate) {
-        return shortened(certificate.getSubjectX500Principal().getName());
+        return shorten(certificate.getSubjectX500Principal().getName());
     }
 
-    private static String shortened(String distinguishedName) {
+    private static String shorten(String distinguishedName) {
         return distinguishedName.replaceFirst("^CN=([^=]*)$", "$1");
     }
 
@@ -103,10 +103,10 @@ public record CertificateNames(List<String> names) {
     }
 
     /** @param host a name or an address, as in a URL */
-    public boolean include(String host) {
-        String written = address(host).map(InetAddress::getHostAddress).orElse(host);
-        String wildcard = written.replaceFirst("^[^.]+", "*");
-        return names.stream().anyMatch(name -> name.equalsIgnoreCase(written) || name.equalsIgnoreCase(wildcard));
+    public boolean matches(String host) {
+        String normalized = address(host).map(InetAddress::getHostAddress).orElse(host);
+        String wildcard = normalized.replaceFirst("^[^.]+", "*");
+        return names.stream().anyMatch(name -> name.equalsIgnoreCase(normalized) || name.equalsIgnoreCase(wildcard));
     }
 
     @Override

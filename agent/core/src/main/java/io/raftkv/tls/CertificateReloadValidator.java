@@ -67,7 +67,7 @@ final class CertificateReloadValidator {
                 before.names().stream().filter(name -> !LOOPBACK.contains(name)).toList();
         for (String name :
                 Stream.concat(used.stream(), files.usage().host().stream()).toList()) {
-            if (after.include(name)) {
+            if (after.matches(name)) {
                 return;
             }
         }

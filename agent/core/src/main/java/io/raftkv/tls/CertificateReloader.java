@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class CertificateReloader {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
     /** Of what a link leads to. {@code ctime} also shows other rights, and a copy that kept its date. */
-    private static final String SIGNS_OF_CHANGE = "unix:dev,ino,size,lastModifiedTime,ctime";
+    private static final String CHANGE_ATTRIBUTES = "unix:dev,ino,size,lastModifiedTime,ctime";
 
     private final String port;
     private final PortTlsFiles files;
@@ -30,7 +30,7 @@ public final class CertificateReloader {
     public CertificateReloader(PortTlsFiles files) throws IOException {
         this.port = files.usage().raftPort() ? "raft" : "http";
         this.files = files;
-        lastSeen = signs(files);
+        lastSeen = readAttributes(files);
         lastRead = lastSeen;
         current = files.read();
         logWarnings();
@@ -58,22 +58,22 @@ public final class CertificateReloader {
      * Reads files that have changed, once two looks in a row find them the same: somebody may be between two of them.
      * Refused ones are read again each time, because a certificate becomes valid without a change.
      */
-    public void look() {
-        List<Map<String, Object>> seen = signs(files);
-        boolean atRest = seen.equals(lastSeen);
-        lastSeen = seen;
-        if (!atRest || (seen.equals(lastRead) && problem.isEmpty())) {
+    public void reloadIfChanged() {
+        List<Map<String, Object>> attributes = readAttributes(files);
+        boolean stable = attributes.equals(lastSeen);
+        lastSeen = attributes;
+        if (!stable || (attributes.equals(lastRead) && problem.isEmpty())) {
             return;
         }
-        lastRead = seen;
+        lastRead = attributes;
         try {
-            take(CertificateReloadValidator.read(files, current));
+            activate(CertificateReloadValidator.read(files, current));
         } catch (IOException | RuntimeException e) {
-            refuse(ErrorMessages.of(e));
+            reject(ErrorMessages.of(e));
         }
     }
 
-    private void take(TlsCredentials next) {
+    private void activate(TlsCredentials next) {
         current = next;
         problem = Optional.empty();
         LOG.info(
@@ -92,7 +92,7 @@ public final class CertificateReloader {
         }
     }
 
-    private void refuse(String reason) {
+    private void reject(String reason) {
         if (!problem.equals(Optional.of(reason))) {
             LOG.warn(
                     "certificate files cannot be used, the previous files remain active port={} reason=\"{}\"",
@@ -102,13 +102,13 @@ public final class CertificateReloader {
         problem = Optional.of(reason);
     }
 
-    private static List<Map<String, Object>> signs(PortTlsFiles files) {
-        return files.all().stream().map(CertificateReloader::signsOf).toList();
+    private static List<Map<String, Object>> readAttributes(PortTlsFiles files) {
+        return files.all().stream().map(CertificateReloader::attributesOf).toList();
     }
 
-    private static Map<String, Object> signsOf(Path file) {
+    private static Map<String, Object> attributesOf(Path file) {
         try {
-            return Files.readAttributes(file, SIGNS_OF_CHANGE);
+            return Files.readAttributes(file, CHANGE_ATTRIBUTES);
         } catch (IOException reportedWhenItIsRead) {
             return Map.of();
         }

@@ -63,9 +63,8 @@ public final class CertificateValidator {
         }
         checkTrust();
         usage.peerName()
-                .flatMap(name -> name.objectionTo(chain.leaf()))
-                .ifPresent(
-                        objection -> add(CertificateDefectKind.WRONG_NAME, CertificateDefectSeverity.FATAL, objection));
+                .flatMap(name -> name.rejectionReason(chain.leaf()))
+                .ifPresent(reason -> add(CertificateDefectKind.WRONG_NAME, CertificateDefectSeverity.FATAL, reason));
         return List.copyOf(defects);
     }
 
@@ -80,12 +79,12 @@ public final class CertificateValidator {
             }
             String state = expired ? "expired at " + notAfter : "is not valid until " + notBefore;
             if (!link.equals(chain.leaf())) {
-                String place = chain.certificates().contains(link) ? "the certificate file" : trustStore();
+                String location = chain.certificates().contains(link) ? "the certificate file" : trustStore();
                 add(
                         CertificateDefectKind.CA_NOT_VALID,
                         CertificateDefectSeverity.WARNING,
                         "depends on the CA certificate '" + CertificateNames.subject(link) + "', which " + state
-                                + ": put a valid certificate of that CA into " + place);
+                                + ": put a valid certificate of that CA into " + location);
             } else if (expired) {
                 add(
                         CertificateDefectKind.EXPIRED,
@@ -105,7 +104,7 @@ public final class CertificateValidator {
                 path.stream().filter(chain.certificates()::contains).toList();
         for (int i = 1; i < sent.size(); i++) {
             if (!CertificateChain.issued(sent.get(i), sent.get(i - 1))) {
-                wrongIntermediate(sent.get(i - 1), sent.get(i), CertificateDefectSeverity.WARNING);
+                addWrongIntermediate(sent.get(i - 1), sent.get(i), CertificateDefectSeverity.WARNING);
                 return;
             }
         }
@@ -121,10 +120,10 @@ public final class CertificateValidator {
                 .filter(ca ->
                         path.stream().noneMatch(link -> link.getPublicKey().equals(ca.getPublicKey())))
                 .findFirst()
-                .ifPresent(unrelated -> wrongIntermediate(last, unrelated, severity));
+                .ifPresent(unrelated -> addWrongIntermediate(last, unrelated, severity));
     }
 
-    private void wrongIntermediate(
+    private void addWrongIntermediate(
             X509Certificate certificate, X509Certificate found, CertificateDefectSeverity severity) {
         add(
                 CertificateDefectKind.WRONG_INTERMEDIATE,
@@ -180,7 +179,7 @@ public final class CertificateValidator {
                             + " that lists this node's host names");
         }
         CertificateNames names = CertificateNames.of(chain.leaf());
-        if (usage.host().isPresent() && !names.include(usage.host().get())) {
+        if (usage.host().isPresent() && !names.matches(usage.host().get())) {
             add(
                     CertificateDefectKind.WRONG_NAME,
                     warningInCluster(),
@@ -193,7 +192,7 @@ public final class CertificateValidator {
     private void checkTrust() {
         boolean fatal = usage.raftPort()
                 && Stream.concat(chain.certificates().stream(), chain.unused().stream())
-                        .noneMatch(each -> PemFiles.isSigned(each, trusted));
+                        .noneMatch(each -> PemFiles.isSignedByAny(each, trusted));
         boolean anchored = chain.certificates().stream()
                 .anyMatch(link -> trusted.contains(link)
                         || CertificateChain.issuerOf(link, trusted).isPresent());

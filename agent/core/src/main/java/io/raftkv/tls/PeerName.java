@@ -17,19 +17,19 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public record PeerName(String name, String ownHost) {
     /** The common name does not count, and neither does a wildcard that only the certificate has. */
-    public boolean isIn(X509Certificate certificate) throws CertificateParsingException {
+    public boolean matches(X509Certificate certificate) throws CertificateParsingException {
         return CertificateNames.dnsNames(certificate).stream()
                 .anyMatch(each -> each.equalsIgnoreCase(name)
                         || each.replaceFirst("^[^.]+", "*").equalsIgnoreCase(name));
     }
 
     /** Why the other members would refuse a node with this certificate, as the end of a sentence about it. */
-    public Optional<String> objectionTo(X509Certificate own) {
+    public Optional<String> rejectionReason(X509Certificate certificate) {
         try {
-            if (!isIn(own)) {
+            if (!matches(certificate)) {
                 return Optional.of("lacks the name " + name + ", which raft.tls.peer_name requires of every member");
             }
-            return CertificateNames.of(own).include(ownHost)
+            return CertificateNames.of(certificate).matches(ownHost)
                     ? Optional.empty()
                     : Optional.of("lacks the name " + ownHost + ", which members use to reach this node");
         } catch (CertificateParsingException | IOException e) {
@@ -37,71 +37,71 @@ public record PeerName(String name, String ownHost) {
         }
     }
 
-    /** Takes those that {@code signed} takes, if they have this name. */
-    X509ExtendedTrustManager besides(X509ExtendedTrustManager signed) {
-        return new PeerNameTrustManager(signed, this);
+    /** Takes those that {@code delegate} takes, if they have this name. */
+    X509ExtendedTrustManager restrict(X509ExtendedTrustManager delegate) {
+        return new PeerNameTrustManager(delegate, this);
     }
 
     /** Refuses within the handshake, so no byte of a stranger gets further. */
     private static final class PeerNameTrustManager extends X509ExtendedTrustManager {
-        private final X509ExtendedTrustManager signed;
-        private final PeerName members;
+        private final X509ExtendedTrustManager delegate;
+        private final PeerName peerName;
 
-        PeerNameTrustManager(X509ExtendedTrustManager signed, PeerName members) {
-            this.signed = signed;
-            this.members = members;
+        PeerNameTrustManager(X509ExtendedTrustManager delegate, PeerName peerName) {
+            this.delegate = delegate;
+            this.peerName = peerName;
         }
 
         private void requireName(X509Certificate[] chain) throws CertificateException {
-            if (!members.isIn(chain[0])) {
+            if (!peerName.matches(chain[0])) {
                 throw new CertificateException("the certificate of "
-                        + chain[0].getSubjectX500Principal().getName() + " lacks the name " + members.name());
+                        + chain[0].getSubjectX500Principal().getName() + " lacks the name " + peerName.name());
             }
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            signed.checkClientTrusted(chain, type, engine);
+            delegate.checkClientTrusted(chain, type, engine);
             requireName(chain);
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            signed.checkClientTrusted(chain, type, socket);
+            delegate.checkClientTrusted(chain, type, socket);
             requireName(chain);
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            signed.checkClientTrusted(chain, type);
+            delegate.checkClientTrusted(chain, type);
             requireName(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
-            signed.checkServerTrusted(chain, type, engine);
+            delegate.checkServerTrusted(chain, type, engine);
             requireName(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
-            signed.checkServerTrusted(chain, type, socket);
+            delegate.checkServerTrusted(chain, type, socket);
             requireName(chain);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            signed.checkServerTrusted(chain, type);
+            delegate.checkServerTrusted(chain, type);
             requireName(chain);
         }
 
         @Override
         public X509Certificate[] getAcceptedIssuers() {
-            return signed.getAcceptedIssuers();
+            return delegate.getAcceptedIssuers();
         }
     }
 }

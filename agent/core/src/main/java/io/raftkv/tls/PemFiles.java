@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 public final class PemFiles {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-    private static final List<String> CERTIFICATES = List.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
+    private static final List<String> CERTIFICATE_LABELS = List.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
     private static final String ENCRYPTED = "ENCRYPTED";
-    private static final String CONVERT = "convert the key with openssl pkcs8 -topk8 -nocrypt";
+    private static final String CONVERSION_HINT = "convert the key with openssl pkcs8 -topk8 -nocrypt";
     private static final int LINE_CHARS = 64;
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
@@ -41,16 +41,16 @@ public final class PemFiles {
         return certificates(file, TextFile.bytes(file));
     }
 
-    /** @param saved what the file holds, which may be on another machine */
-    public static List<X509Certificate> certificates(Path file, byte[] saved) throws IOException {
-        List<Block> blocks = blocks(file, saved);
+    /** @param content what the file holds, which may be on another machine */
+    public static List<X509Certificate> certificates(Path file, byte[] content) throws IOException {
+        List<Block> blocks = blocks(file, content);
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            if (blocks.isEmpty() && saved.length > 0 && saved[0] == Der.SEQUENCE) {
-                certificates.addAll(parseCertificates(saved));
+            if (blocks.isEmpty() && content.length > 0 && content[0] == Der.SEQUENCE) {
+                certificates.addAll(parseCertificates(content));
             }
             for (Block block : blocks) {
-                if (CERTIFICATES.contains(block.label())) {
+                if (CERTIFICATE_LABELS.contains(block.label())) {
                     certificates.addAll(
                             parseCertificates(Base64.getMimeDecoder().decode(block.body())));
                 }
@@ -79,11 +79,12 @@ public final class PemFiles {
                 continue;
             }
             if (block.text().contains(ENCRYPTED)) {
-                throw new IOException(file + " contains an encrypted key, which the agent cannot decrypt: " + CONVERT);
+                throw new IOException(
+                        file + " contains an encrypted key, which the agent cannot decrypt: " + CONVERSION_HINT);
             }
             try {
                 byte[] key = Base64.getMimeDecoder().decode(block.body());
-                return decoded(
+                return decodePrivateKey(
                         file,
                         switch (block.label()) {
                             case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(key);
@@ -94,7 +95,7 @@ public final class PemFiles {
                 throw new IOException(file + " is corrupt: its key cannot be decoded: " + e.getMessage(), e);
             }
         }
-        throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERT);
+        throw new IOException(file + " contains no private key (BEGIN PRIVATE KEY, PKCS #8); " + CONVERSION_HINT);
     }
 
     /** Returns a message if a block has no END line. The methods above skip such a block. */
@@ -160,7 +161,7 @@ public final class PemFiles {
     }
 
     /** Whether one of these authorities signed a certificate. */
-    public static boolean isSigned(X509Certificate certificate, List<X509Certificate> authorities) {
+    public static boolean isSignedByAny(X509Certificate certificate, List<X509Certificate> authorities) {
         for (X509Certificate authority : authorities) {
             try {
                 certificate.verify(authority.getPublicKey());
@@ -173,7 +174,7 @@ public final class PemFiles {
         return false;
     }
 
-    private static PrivateKey decoded(Path file, byte[] encoded) throws IOException {
+    private static PrivateKey decodePrivateKey(Path file, byte[] encoded) throws IOException {
         for (String algorithm : KEY_ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
@@ -198,7 +199,7 @@ public final class PemFiles {
         // Values copied from JSON or an environment variable have escaped line breaks. Base64 has no backslash.
         return BLOCK.matcher(text.replace("\\r", "\r").replace("\\n", "\n"))
                 .results()
-                .map(found -> new Block(found.group(1), found.group(2), found.group()))
+                .map(match -> new Block(match.group(1), match.group(2), match.group()))
                 .toList();
     }
 

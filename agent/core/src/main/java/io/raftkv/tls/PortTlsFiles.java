@@ -20,7 +20,7 @@ public record PortTlsFiles(Path certificate, Path key, Optional<Path> ca, Certif
         return new PortTlsFiles(certificate, key, ca, CertificateUsage.http());
     }
 
-    public static PortTlsFiles ofMembers(Path certificate, Path key, Path ca, Optional<PeerName> peerName) {
+    public static PortTlsFiles ofRaft(Path certificate, Path key, Path ca, Optional<PeerName> peerName) {
         return new PortTlsFiles(certificate, key, Optional.of(ca), CertificateUsage.raft(peerName));
     }
 
@@ -37,9 +37,9 @@ public record PortTlsFiles(Path certificate, Path key, Optional<Path> ca, Certif
      */
     public TlsCredentials read() throws IOException {
         List<X509Certificate> unsorted = PemFiles.certificates(certificate);
-        PrivateKey secret = PemFiles.privateKey(key);
+        PrivateKey privateKey = PemFiles.privateKey(key);
         List<X509Certificate> authorities = ca.isPresent() ? PemFiles.certificates(ca.get()) : List.of();
-        CertificateChain chain = CertificateChain.of(unsorted, secret)
+        CertificateChain chain = CertificateChain.of(unsorted, privateKey)
                 .orElseThrow(() -> new IOException(PemFiles.keyMismatch(certificate, key)));
         List<String> warnings = new ArrayList<>();
         for (Path file : all()) {
@@ -53,6 +53,6 @@ public record PortTlsFiles(Path certificate, Path key, Optional<Path> ca, Certif
                 warnings.add(defect.message());
             }
         }
-        return TlsCredentials.of(this, chain, secret, authorities, warnings);
+        return TlsCredentials.of(this, chain, privateKey, authorities, warnings);
     }
 }

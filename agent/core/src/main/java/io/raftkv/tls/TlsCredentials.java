@@ -64,9 +64,9 @@ public record TlsCredentials(
             // Members that share one certificate accept each other, even if it lacks clientAuth.
             trusted.add(chain.leaf());
         }
-        X509ExtendedTrustManager signed = KeyStores.trustManager(trusted);
+        X509ExtendedTrustManager caTrustManager = KeyStores.trustManager(trusted);
         return new TrustManager[] {
-            usage.peerName().map(name -> name.besides(signed)).orElse(signed)
+            usage.peerName().map(name -> name.restrict(caTrustManager)).orElse(caTrustManager)
         };
     }
 }

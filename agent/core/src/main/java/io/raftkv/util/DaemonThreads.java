@@ -7,18 +7,18 @@ public final class DaemonThreads {
     private DaemonThreads() {}
 
     /** For an executor. */
-    public static ThreadFactory named(String name) {
-        return task -> of(name, task);
+    public static ThreadFactory factory(String name) {
+        return task -> create(name, task);
     }
 
-    public static Thread of(String name, Runnable task) {
+    public static Thread create(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
     }
 
     public static Thread start(String name, Runnable task) {
-        Thread thread = of(name, task);
+        Thread thread = create(name, task);
         thread.start();
         return thread;
     }

@@ -21,7 +21,7 @@ public final class InvalidUtf8 {
      *
      * @return which argument cannot be used and why, without its text, which may be secret; empty if all is well
      */
-    public static Optional<String> describe(List<String> arguments) {
+    public static Optional<String> checkArguments(List<String> arguments) {
         for (int i = 0; i < arguments.size(); i++) {
             if (isIn(arguments.get(i))) {
                 return Optional.of("argument " + (i + 1) + " is not valid UTF-8");

@@ -15,13 +15,13 @@ public final class ServiceSandbox {
 
     /** @param environment in which systemd names the service's own directory */
     static Optional<String> remedy(Path directory, Exception failure, Map<String, String> environment) {
-        String own = environment.get("STATE_DIRECTORY");
-        if (own == null
-                || directory.startsWith(own)
+        String stateDirectory = environment.get("STATE_DIRECTORY");
+        if (stateDirectory == null
+                || directory.startsWith(stateDirectory)
                 || !String.valueOf(failure.getMessage()).endsWith("Read-only file system")) {
             return Optional.empty();
         }
-        return Optional.of("the service may write only to " + own + ": create " + directory
+        return Optional.of("the service may write only to " + stateDirectory + ": create " + directory
                 + " with owner raftkv, run systemctl edit raftkv, add ReadWritePaths=" + directory
                 + " under [Service], and restart the service");
     }

@@ -6,9 +6,9 @@ import java.util.HexFormat;
 
 /** A SHA-256 being computed over what streams by. */
 public final class Sha256 {
-    private final MessageDigest digest = start();
+    private final MessageDigest digest = newDigest();
 
-    public static MessageDigest start() {
+    public static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -18,7 +18,7 @@ public final class Sha256 {
 
     /** 64 lower-case hexadecimal digits. */
     public static String of(byte[] bytes) {
-        return HexFormat.of().formatHex(start().digest(bytes));
+        return HexFormat.of().formatHex(newDigest().digest(bytes));
     }
 
     public void update(byte[] bytes, int length) {

@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 
 /** What each thread of this process does now, a line for each: those that wait for another thread's lock come first. */
 public final class ThreadDump {
-    private static final int FRAMES = 40;
+    private static final int FRAMES_MAX = 40;
 
     private ThreadDump() {}
 
-    public static List<String> now() {
-        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false, FRAMES))
+    public static List<String> capture() {
+        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false, FRAMES_MAX))
                 .sorted(Comparator.comparing((ThreadInfo thread) -> thread.getLockOwnerName() == null)
                         .thenComparing(ThreadInfo::getThreadName))
                 .map(ThreadDump::line)

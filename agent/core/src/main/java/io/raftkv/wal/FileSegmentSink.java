@@ -37,7 +37,7 @@ public final class FileSegmentSink implements SegmentSink, Closeable {
 
     @Override
     public void end() throws IOException {
-        file.force();
+        file.sync();
         close();
     }
 

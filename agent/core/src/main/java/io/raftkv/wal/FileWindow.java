@@ -43,7 +43,7 @@ final class FileWindow {
      * @return the bytes at {@code offset}, position to limit, valid until the next call; fewer than asked only at
      *     the end of the file
      */
-    ByteBuffer at(long offset, int length) throws IOException {
+    ByteBuffer read(long offset, int length) throws IOException {
         int wanted = (int) Math.min(length, Math.max(0, size - offset));
         if (offset < bufferStart || offset + wanted > bufferStart + buffer.limit()) {
             fill(offset, wanted);

@@ -7,29 +7,29 @@ import java.util.function.LongSupplier;
 /** Keeps part of the log from being deleted while a backup is in progress. */
 public final class LogHold implements AutoCloseable {
     /** The lock on the log is not fair. This is long enough for a waiting append to take it. */
-    private static final long TURN_NANOS = 1_000_000;
+    private static final long YIELD_NANOS = 1_000_000;
 
     private final WalIndex index;
     private final long firstIndex;
-    private final LongSupplier firstIndexWanted;
+    private final LongSupplier requestedFirstIndex;
     private final BooleanSupplier deleteOldest;
-    private final Runnable end;
+    private final Runnable release;
 
     /**
-     * @param firstIndexWanted the first entry that is needed by others
+     * @param requestedFirstIndex the first entry that is needed by others
      * @param deleteOldest deletes the oldest segment that nobody needs, if there is one
      */
-    LogHold(WalIndex index, long firstIndex, LongSupplier firstIndexWanted, BooleanSupplier deleteOldest) {
+    LogHold(WalIndex index, long firstIndex, LongSupplier requestedFirstIndex, BooleanSupplier deleteOldest) {
         this.index = index;
         this.firstIndex = firstIndex;
-        this.firstIndexWanted = firstIndexWanted;
+        this.requestedFirstIndex = requestedFirstIndex;
         this.deleteOldest = deleteOldest;
-        this.end = index.hold(firstIndex);
+        this.release = index.hold(firstIndex);
     }
 
     /** Bytes on disk that would be free without this hold, unless another hold needs them too. */
-    public long keptBytes() {
-        return index.bytesBetween(firstIndex, firstIndexWanted.getAsLong());
+    public long retainedBytes() {
+        return index.bytesBetween(firstIndex, requestedFirstIndex.getAsLong());
     }
 
     /**
@@ -39,9 +39,9 @@ public final class LogHold implements AutoCloseable {
      */
     @Override
     public void close() {
-        end.run();
+        release.run();
         while (deleteOldest.getAsBoolean()) {
-            LockSupport.parkNanos(TURN_NANOS);
+            LockSupport.parkNanos(YIELD_NANOS);
         }
     }
 }

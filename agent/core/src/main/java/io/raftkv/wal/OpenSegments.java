@@ -44,12 +44,12 @@ final class OpenSegments implements Closeable {
     private void openAll(Disk disk, Path directory, SegmentRange range) throws IOException {
         List<Path> files = disk.list(directory).stream()
                 .filter(file -> file.getFileName().toString().endsWith(SegmentName.SUFFIX))
-                .filter(range::holds)
+                .filter(range::contains)
                 .toList();
-        boolean startedOver = false;
+        boolean resetFound = false;
         for (int at = files.size() - 1; at >= 0; at--) {
             Path file = files.get(at);
-            if (startedOver) {
+            if (resetFound) {
                 obsolete.add(file);
                 continue;
             }
@@ -63,7 +63,7 @@ final class OpenSegments implements Closeable {
                 return;
             }
             live.add(0, segment);
-            startedOver = segment.header().startsOver();
+            resetFound = segment.header().startsOver();
         }
     }
 
@@ -71,8 +71,8 @@ final class OpenSegments implements Closeable {
         DiskFile opened = disk.openForReading(file);
         try {
             FileWindow window = new FileWindow(opened);
-            SegmentHeader header =
-                    SegmentHeader.decode(window.at(0, SegmentHeader.SIZE_BYTES).slice());
+            SegmentHeader header = SegmentHeader.decode(
+                    window.read(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();
             if (SegmentName.of(header).equals(name)) {
                 return new OpenSegment(file, header, opened, window);
@@ -105,7 +105,7 @@ final class OpenSegments implements Closeable {
     }
 
     /** What is wrong with the files as a sequence, before any record was read. */
-    Optional<WalVerdict> fault(Optional<UUID> expectedClusterId) {
+    Optional<WalVerdict> checkSequence(Optional<UUID> expectedClusterId) {
         if (malformed != null) {
             return Optional.of(malformed);
         }
@@ -117,16 +117,17 @@ final class OpenSegments implements Closeable {
                         segment.file(), expected, segment.header().clusterId()));
             }
             if (at > 0) {
-                Optional<WalVerdict> fault = faultBetween(live.get(at - 1).header(), segment);
-                if (fault.isPresent()) {
-                    return fault;
+                Optional<WalVerdict> checkSequence =
+                        checkContinuity(live.get(at - 1).header(), segment);
+                if (checkSequence.isPresent()) {
+                    return checkSequence;
                 }
             }
         }
         return Optional.empty();
     }
 
-    static Optional<WalVerdict> faultBetween(SegmentHeader before, OpenSegment segment) {
+    static Optional<WalVerdict> checkContinuity(SegmentHeader before, OpenSegment segment) {
         SegmentHeader header = segment.header();
         if (header.sequence() != before.sequence() + 1) {
             return Optional.of(new WalVerdict.NotContiguous(

@@ -59,15 +59,15 @@ record RecordHeader(
 
     /** @param bytes read at its position, which does not move */
     static RecordHeader decode(ByteBuffer bytes) {
-        int at = bytes.position();
-        int typeAndReserved = bytes.getInt(at + 36);
+        int start = bytes.position();
+        int typeAndReserved = bytes.getInt(start + 36);
         return new RecordHeader(
-                bytes.getInt(at),
-                bytes.getInt(at + 4),
-                bytes.getLong(at + 8),
-                bytes.getLong(at + 16),
-                bytes.getLong(at + 24),
-                bytes.getInt(at + 32),
+                bytes.getInt(start),
+                bytes.getInt(start + 4),
+                bytes.getLong(start + 8),
+                bytes.getLong(start + 16),
+                bytes.getLong(start + 24),
+                bytes.getInt(start + 32),
                 typeAndReserved >>> 24,
                 (typeAndReserved & 0xffffff) == 0);
     }

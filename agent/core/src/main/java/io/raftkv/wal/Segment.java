@@ -101,13 +101,13 @@ final class Segment {
             }
         }
         record.flip();
-        RecordHeader found = RecordHeader.decode(record);
-        if (!found.isPlausible(recordBytes)
-                || found.index() != index
-                || found.checksum() != RecordHeader.checksum(seed, offset, record)) {
+        RecordHeader recordHeader = RecordHeader.decode(record);
+        if (!recordHeader.isPlausible(recordBytes)
+                || recordHeader.index() != index
+                || recordHeader.checksum() != RecordHeader.checksum(seed, offset, record)) {
             throw new WalCorruptException(file, offset, "entry " + index + " is corrupt");
         }
-        return WalScanner.entry(found, record);
+        return WalScanner.entry(recordHeader, record);
     }
 
     SegmentInfo info() {

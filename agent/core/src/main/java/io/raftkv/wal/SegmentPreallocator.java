@@ -75,23 +75,23 @@ final class SegmentPreallocator {
     }
 
     private void prepare() {
-        State reached = State.FAILED;
+        State outcome = State.FAILED;
         try {
             fill();
-            reached = State.READY;
+            outcome = State.READY;
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot prepare spare wal segment path={} error={}", file, e.toString());
-            giveBackSpace();
+            deletePartialFile();
         }
         synchronized (this) {
             if (state == State.PREPARING) {
-                state = reached;
+                state = outcome;
             }
         }
     }
 
     /** On a full disk, an unfinished spare would take the remaining space from the log. */
-    private void giveBackSpace() {
+    private void deletePartialFile() {
         try {
             if (disk.exists(file)) {
                 disk.delete(file);
@@ -107,10 +107,10 @@ final class SegmentPreallocator {
         }
         try (DiskFile opened = disk.create(file)) {
             ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK_BYTES, sizeBytes));
-            for (long at = 0; at < sizeBytes && !isClosed(); at += zeros.capacity()) {
-                opened.write(zeros.clear().limit((int) Math.min(zeros.capacity(), sizeBytes - at)), at);
+            for (long offset = 0; offset < sizeBytes && !isClosed(); offset += zeros.capacity()) {
+                opened.write(zeros.clear().limit((int) Math.min(zeros.capacity(), sizeBytes - offset)), offset);
                 // In small steps, because a force of the log waits for what the disk is writing.
-                opened.force();
+                opened.sync();
             }
         }
     }

@@ -34,9 +34,9 @@ final class SegmentScanner {
 
     SegmentScanResult run(Sink sink) throws IOException {
         while (true) {
-            RecordHeader record = valid(offset);
+            RecordHeader record = validRecordAt(offset);
             if (record == null) {
-                return judgeEnd();
+                return classifyEnd();
             }
             if (record.index() != lastIndex + 1 || record.term() < lastTerm) {
                 return result(
@@ -49,7 +49,7 @@ final class SegmentScanner {
             if (record.isSeal()) {
                 return result(SegmentEnd.SEALED, offset, "");
             }
-            if (!sink.record(record, offset, window.at(offset, (int) record.recordBytes()))) {
+            if (!sink.record(record, offset, window.read(offset, (int) record.recordBytes()))) {
                 return result(SegmentEnd.STOPPED, offset, "");
             }
             if (record.batchPosition() == 0) {
@@ -63,18 +63,18 @@ final class SegmentScanner {
     }
 
     /** @return the record that is whole at this offset, or null */
-    private RecordHeader valid(long at) throws IOException {
-        ByteBuffer start = window.at(at, RecordHeader.SIZE_BYTES);
+    private RecordHeader validRecordAt(long position) throws IOException {
+        ByteBuffer start = window.read(position, RecordHeader.SIZE_BYTES);
         if (start.remaining() < RecordHeader.SIZE_BYTES) {
             return null;
         }
         RecordHeader record = RecordHeader.decode(start);
-        if (!record.isPlausible(window.size() - at)) {
+        if (!record.isPlausible(window.size() - position)) {
             return null;
         }
-        ByteBuffer whole = window.at(at, (int) record.recordBytes());
-        boolean matches = whole.remaining() == record.recordBytes()
-                && record.checksum() == RecordHeader.checksum(seed, at, whole);
+        ByteBuffer recordBuffer = window.read(position, (int) record.recordBytes());
+        boolean matches = recordBuffer.remaining() == record.recordBytes()
+                && record.checksum() == RecordHeader.checksum(seed, position, recordBuffer);
         return matches ? record : null;
     }
 
@@ -83,21 +83,21 @@ final class SegmentScanner {
      * after a bad one proves nothing by itself. Only a record of a <em>later</em> force does: it was written after this
      * place had been forced, perhaps acknowledged.
      */
-    private SegmentScanResult judgeEnd() throws IOException {
+    private SegmentScanResult classifyEnd() throws IOException {
         long garbageEnd = offset;
-        long at = offset;
-        while (at < window.size()) {
-            ByteBuffer bytes = window.at(at, 64 << 10);
+        long position = offset;
+        while (position < window.size()) {
+            ByteBuffer bytes = window.read(position, 64 << 10);
             if (!bytes.hasRemaining()) {
                 break;
             }
-            int skipped = zeros(bytes);
+            int skipped = countLeadingZeros(bytes);
             if (skipped == bytes.remaining()) {
-                at += skipped;
+                position += skipped;
                 continue;
             }
-            at += skipped - skipped % RecordHeader.ALIGNMENT_BYTES;
-            RecordHeader later = valid(at);
+            position += skipped - skipped % RecordHeader.ALIGNMENT_BYTES;
+            RecordHeader later = validRecordAt(position);
             if (later != null && later.batchFirstIndex() > lastIndex + 1) {
                 return result(
                         SegmentEnd.DAMAGED,
@@ -105,23 +105,23 @@ final class SegmentScanner {
                         String.format(
                                 "entry %d is corrupt, but the later entry %d is intact at byte %d, so"
                                         + " this is not a torn tail",
-                                lastIndex + 1, later.index(), at));
+                                lastIndex + 1, later.index(), position));
             }
-            at += later == null ? RecordHeader.ALIGNMENT_BYTES : later.recordBytes();
-            garbageEnd = Math.min(at, window.size());
+            position += later == null ? RecordHeader.ALIGNMENT_BYTES : later.recordBytes();
+            garbageEnd = Math.min(position, window.size());
         }
         return result(garbageEnd == offset ? SegmentEnd.CLEAN : SegmentEnd.TORN, garbageEnd, "");
     }
 
-    private static int zeros(ByteBuffer bytes) {
-        int at = bytes.position();
-        while (at + 8 <= bytes.limit() && bytes.getLong(at) == 0) {
-            at += 8;
+    private static int countLeadingZeros(ByteBuffer bytes) {
+        int position = bytes.position();
+        while (position + 8 <= bytes.limit() && bytes.getLong(position) == 0) {
+            position += 8;
         }
-        while (at < bytes.limit() && bytes.get(at) == 0) {
-            at++;
+        while (position < bytes.limit() && bytes.get(position) == 0) {
+            position++;
         }
-        return at - bytes.position();
+        return position - bytes.position();
     }
 
     private SegmentScanResult result(SegmentEnd end, long garbageEnd, String reason) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The file that is appended to. Writes go into blocks that exist, so that a force moves data only. One thread. */
 final class SegmentWriter implements Closeable {
     private static final int ALLOCATION_BYTES = 1 << 20;
-    private static final String UNNAMED = "unnamed" + SegmentName.SPARE_SUFFIX;
+    private static final String TEMPORARY_NAME = "unnamed" + SegmentName.SPARE_SUFFIX;
 
     private final Path path;
     private final DiskFile file;
@@ -37,13 +37,13 @@ final class SegmentWriter implements Closeable {
     static SegmentWriter create(Disk disk, Path directory, SegmentHeader header, Optional<Path> spare)
             throws IOException {
         boolean prepared = spare.isPresent() && disk.exists(spare.get());
-        Path unnamed = prepared ? spare.get() : directory.resolve(UNNAMED);
-        try (DiskFile file = prepared ? disk.openForWriting(unnamed) : disk.create(unnamed)) {
+        Path temporary = prepared ? spare.get() : directory.resolve(TEMPORARY_NAME);
+        try (DiskFile file = prepared ? disk.openForWriting(temporary) : disk.create(temporary)) {
             file.write(header.encode(), 0);
-            file.force();
+            file.sync();
         }
         Path segment = directory.resolve(SegmentName.of(header).toString());
-        disk.rename(unnamed, segment);
+        disk.rename(temporary, segment);
         disk.syncDirectory(directory);
         return open(disk, segment);
     }
@@ -63,14 +63,14 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    void force() throws IOException {
-        file.force();
+    void fsync() throws IOException {
+        file.sync();
     }
 
     /** Forced. */
     void truncate(long sizeBytes) throws IOException {
         file.truncate(sizeBytes);
-        file.force();
+        file.sync();
         allocatedBytes = sizeBytes;
     }
 

@@ -25,8 +25,8 @@ final class TermIndex {
 
     /** @return the term of an entry that is in the log */
     long termAt(long index) {
-        int found = Arrays.binarySearch(firstIndexes, 0, runs, index);
-        return terms[found >= 0 ? found : -found - 2];
+        int position = Arrays.binarySearch(firstIndexes, 0, runs, index);
+        return terms[position >= 0 ? position : -position - 2];
     }
 
     void dropAfter(long lastIndexKept) {

@@ -32,17 +32,17 @@ public final class Wal implements Closeable {
     private final WalOptions options;
     private final WalListener listener;
     private final WalIndex index;
-    private final SegmentPreallocator spare;
+    private final SegmentPreallocator preallocator;
     private final RecordBuffer buffer = new RecordBuffer();
     /** One change at a time; guards the fields below. */
-    private final ReentrantLock changing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     /** After every change on disk, and when the log is closed. */
-    private final Condition changed = changing.newCondition();
+    private final Condition changed = writeLock.newCondition();
 
     private SegmentWriter writer;
     private boolean rollBeforeAppend;
     /** The highest that {@link #truncatePrefix} was asked for: holds may still keep what is below. */
-    private volatile long firstIndexWanted;
+    private volatile long requestedFirstIndex;
 
     private volatile WalClosedException closed;
 
@@ -57,7 +57,7 @@ public final class Wal implements Closeable {
         this.options = options;
         this.listener = listener;
         this.index = index;
-        this.spare = new SegmentPreallocator(disk, directory, options.segmentSizeBytes(), background);
+        this.preallocator = new SegmentPreallocator(disk, directory, options.segmentSizeBytes(), background);
         this.writer = SegmentWriter.open(disk, index.active().file());
         this.rollBeforeAppend = index.active().header().epoch() != options.epoch();
     }
@@ -91,16 +91,16 @@ public final class Wal implements Closeable {
      * @throws IOException if write or force failed; this log is then closed for good and the node must stop
      */
     public long append(List<WalEntry> entries) throws IOException {
-        changing.lock();
+        writeLock.lock();
         try {
             requireOpen();
             index.requireAppendable(entries);
             if (!entries.isEmpty()) {
-                onDisk("append", () -> appendOnDisk(entries));
+                runOrClose("append", () -> appendOnDisk(entries));
             }
             return index.lastIndex();
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -113,12 +113,12 @@ public final class Wal implements Closeable {
         ByteBuffer records = buffer.encode(entries, bytes, active.seed(), active.endOffset());
         writer.write(records, active.endOffset(), options.segmentSizeBytes());
         long started = System.nanoTime();
-        writer.force();
-        long forceNanos = System.nanoTime() - started;
-        index.appended(entries, writer.allocatedBytes());
-        listener.appended(entries.size(), bytes, forceNanos);
+        writer.fsync();
+        long fsyncNanos = System.nanoTime() - started;
+        index.publishAppended(entries, writer.allocatedBytes());
+        listener.appended(entries.size(), bytes, fsyncNanos);
         if (active.endOffset() > options.segmentSizeBytes() / 2) {
-            spare.request();
+            preallocator.request();
         }
     }
 
@@ -128,12 +128,12 @@ public final class Wal implements Closeable {
      * @return the last index of the current segment
      */
     public long endSegment() {
-        changing.lock();
+        writeLock.lock();
         try {
             rollBeforeAppend |= index.lastIndex() >= index.active().firstIndex();
             return index.lastIndex();
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -148,16 +148,16 @@ public final class Wal implements Closeable {
         Segment last = index.active();
         long nextIndex = index.lastIndex() + 1;
         SegmentHeader header = header(false, nextIndex, index.lastTerm());
-        SegmentWriter next = SegmentWriter.create(disk, directory, header, spare.take());
+        SegmentWriter next = SegmentWriter.create(disk, directory, header, preallocator.take());
         if (disk.exists(last.file())) {
             ByteBuffer seal = RecordHeader.encodeSeal(last.seed(), last.endOffset(), index.lastTerm(), nextIndex);
             writer.write(seal, last.endOffset(), 0);
-            writer.force();
+            writer.fsync();
         } else {
             lostSegment = true;
         }
         writer.close();
-        index.resized(last, writer.allocatedBytes());
+        index.updateSize(last, writer.allocatedBytes());
         index.addSegment(segment(next, header));
         switchTo(next);
     }
@@ -213,16 +213,16 @@ public final class Wal implements Closeable {
      *
      * @return whether the log reaches that far; {@code false} when the time is over or the log was closed
      */
-    public boolean awaitDurable(long entryIndex, Duration limit) throws InterruptedException {
-        long leftNanos = limit.toNanos();
-        changing.lockInterruptibly();
+    public boolean awaitDurable(long entryIndex, Duration timeout) throws InterruptedException {
+        long remainingNanos = timeout.toNanos();
+        writeLock.lockInterruptibly();
         try {
-            while (index.lastIndex() < entryIndex && closed == null && leftNanos > 0) {
-                leftNanos = changed.awaitNanos(leftNanos);
+            while (index.lastIndex() < entryIndex && closed == null && remainingNanos > 0) {
+                remainingNanos = changed.awaitNanos(remainingNanos);
             }
             return index.lastIndex() >= entryIndex;
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -232,36 +232,36 @@ public final class Wal implements Closeable {
      * is {@code firstIndexKept}.
      */
     public void truncatePrefix(long firstIndexKept) throws IOException {
-        changing.lock();
+        writeLock.lock();
         try {
             requireOpen();
             if (firstIndexKept > index.lastIndex() + 1) {
-                onDisk("reset", () -> startOver(firstIndexKept));
+                runOrClose("reset", () -> resetOnDisk(firstIndexKept));
             } else {
-                firstIndexWanted = Math.max(firstIndexWanted, firstIndexKept);
-                onDisk("truncate prefix", () -> compact(index.dropPrefix(firstIndexKept)));
+                requestedFirstIndex = Math.max(requestedFirstIndex, firstIndexKept);
+                runOrClose("truncate prefix", () -> compact(index.dropPrefix(firstIndexKept)));
             }
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
-    private void compact(List<Segment> superfluous) throws IOException {
-        long begun = System.nanoTime();
+    private void compact(List<Segment> obsolete) throws IOException {
+        long startNanos = System.nanoTime();
         try {
-            delete(superfluous);
+            delete(obsolete);
         } catch (IOException e) {
             listener.compactionFailed();
             throw e;
         }
-        long bytes = superfluous.stream().mapToLong(Segment::sizeBytes).sum();
+        long bytes = obsolete.stream().mapToLong(Segment::sizeBytes).sum();
         if (bytes > 0) {
             LOG.info(
                     "compaction: log truncated segments={} bytes={} first_index={}",
-                    superfluous.size(),
+                    obsolete.size(),
                     bytes,
                     firstIndex());
-            listener.compacted(bytes, System.nanoTime() - begun);
+            listener.compacted(bytes, System.nanoTime() - startNanos);
         }
     }
 
@@ -282,16 +282,16 @@ public final class Wal implements Closeable {
      * @param lastIndexKept at least {@code firstIndex() - 1}
      */
     public void truncateSuffix(long lastIndexKept) throws IOException {
-        changing.lock();
+        writeLock.lock();
         try {
             requireOpen();
             Check.argument(lastIndexKept >= firstIndex() - 1, "%s is before the log", lastIndexKept);
             if (lastIndexKept < index.lastIndex()) {
                 LOG.info("wal suffix dropped lastIndexKept={} lastIndex={}", lastIndexKept, index.lastIndex());
-                onDisk("truncate suffix", () -> dropSuffix(lastIndexKept));
+                runOrClose("truncate suffix", () -> dropSuffix(lastIndexKept));
             }
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -306,7 +306,7 @@ public final class Wal implements Closeable {
             truncateToEntries(at + 1 < dropped.size() ? dropped.get(at + 1) : index.active());
             delete(List.of(dropped.get(at)));
         }
-        index.cutActive();
+        index.truncateActive();
         truncateToEntries(index.active());
         rollBeforeAppend = true;
     }
@@ -317,7 +317,7 @@ public final class Wal implements Closeable {
         if (disk.exists(segment.file())) {
             writer = SegmentWriter.open(disk, segment.file());
             writer.truncate(segment.endOffset());
-            index.resized(segment, writer.allocatedBytes());
+            index.updateSize(segment, writer.allocatedBytes());
         }
     }
 
@@ -327,24 +327,24 @@ public final class Wal implements Closeable {
      * the log any more.
      */
     public void reset(long nextIndex) throws IOException {
-        changing.lock();
+        writeLock.lock();
         try {
             requireOpen();
             Check.argument(nextIndex >= 1, "index starts at 1: %s", nextIndex);
-            onDisk("reset", () -> startOver(nextIndex));
+            runOrClose("reset", () -> resetOnDisk(nextIndex));
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
     /** The new segment says that the older ones are obsolete; only then do they go. */
-    private void startOver(long nextIndex) throws IOException {
+    private void resetOnDisk(long nextIndex) throws IOException {
         LOG.info("wal reset nextIndex={} lastIndex={}", nextIndex, index.lastIndex());
         SegmentHeader header = header(true, nextIndex, 0);
-        SegmentWriter next = SegmentWriter.create(disk, directory, header, spare.take());
+        SegmentWriter next = SegmentWriter.create(disk, directory, header, preallocator.take());
         writer.close();
-        firstIndexWanted = 0;
-        List<Segment> obsolete = index.startOver(segment(next, header));
+        requestedFirstIndex = 0;
+        List<Segment> obsolete = index.reset(segment(next, header));
         switchTo(next);
         compact(obsolete);
     }
@@ -354,18 +354,18 @@ public final class Wal implements Closeable {
      * deletes what {@link #truncatePrefix} had to leave because of it.
      */
     public LogHold hold(long firstIndex) {
-        return new LogHold(index, firstIndex, () -> firstIndexWanted, this::deleteOldestReleased);
+        return new LogHold(index, firstIndex, () -> requestedFirstIndex, this::deleteOldestReleased);
     }
 
     /** @return whether there was a segment that only a hold had kept */
     private boolean deleteOldestReleased() {
-        changing.lock();
+        writeLock.lock();
         try {
             if (closed != null) {
                 return false;
             }
-            List<Segment> dropped = index.dropPrefix(firstIndexWanted, 1);
-            onDisk("truncate prefix", () -> compact(dropped));
+            List<Segment> dropped = index.dropPrefix(requestedFirstIndex, 1);
+            runOrClose("truncate prefix", () -> compact(dropped));
             return !dropped.isEmpty();
         } catch (IOException e) {
             // The caller has finished with the log, so this is not its problem. The log is closed now, and the next
@@ -373,7 +373,7 @@ public final class Wal implements Closeable {
             LOG.error("cannot delete old wal segments path={}", directory, e);
             return false;
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -381,13 +381,13 @@ public final class Wal implements Closeable {
      * Whether a start would find the end of this log. If somebody deletes the segments, the log goes on with the files that it
      * has open, because they may be the last copy.
      */
-    public boolean isAtItsNames() throws IOException {
+    public boolean isPresentOnDisk() throws IOException {
         List<SegmentInfo> infos = segments();
         return !lostSegment && disk.exists(infos.get(infos.size() - 1).file());
     }
 
     public List<SegmentInfo> segments() {
-        return index.infos();
+        return index.segmentInfos();
     }
 
     /** Of all segments on disk, preallocated space included, the spare not. */
@@ -415,7 +415,7 @@ public final class Wal implements Closeable {
         }
     }
 
-    private void onDisk(String operation, DiskChange change) throws IOException {
+    private void runOrClose(String operation, DiskChange change) throws IOException {
         try {
             change.run();
         } catch (IOException | RuntimeException e) {
@@ -431,19 +431,19 @@ public final class Wal implements Closeable {
     /** All appended entries are already durable; closing only releases the files. */
     @Override
     public void close() throws IOException {
-        changing.lock();
+        writeLock.lock();
         try {
             if (closed == null) {
                 closed = new WalClosedException(directory + ": the log is closed", null);
                 changed.signalAll();
             }
-            spare.close();
+            preallocator.close();
             writer.close();
             for (Segment segment : index.all()) {
                 segment.closeReader();
             }
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 

@@ -53,13 +53,13 @@ public final class WalConcatenator {
     void append(Disk disk, Path source, UUID sourceClusterId, SegmentRange range, long upTo) throws IOException {
         long after = lastIndex;
         if (upTo > after) {
-            WalScanResult findings = new WalScanner(disk, source)
+            WalScanResult walScanResult = new WalScanner(disk, source)
                     .expecting(sourceClusterId)
                     .within(range)
                     .from(after)
                     .upTo(upTo)
-                    .findings(new CopyingVisitor(source, !sourceClusterId.equals(clusterId)));
-            requireComplete(source, findings.report(), after, upTo);
+                    .scanRecords(new CopyingVisitor(source, !sourceClusterId.equals(clusterId)));
+            requireComplete(source, walScanResult.report(), after, upTo);
         }
     }
 
@@ -90,14 +90,14 @@ public final class WalConcatenator {
     /** Hears one source. */
     private final class CopyingVisitor implements WalRecordVisitor {
         private final Path source;
-        private final boolean ofOthers;
+        private final boolean foreignCluster;
         private final long afterIndex = lastIndex;
         private final long afterTerm = lastTerm;
         private long epoch;
 
-        CopyingVisitor(Path source, boolean ofOthers) {
+        CopyingVisitor(Path source, boolean foreignCluster) {
             this.source = source;
-            this.ofOthers = ofOthers;
+            this.foreignCluster = foreignCluster;
         }
 
         @Override
@@ -105,8 +105,8 @@ public final class WalConcatenator {
             epoch = sourceHeader.epoch();
             // 0 where the log began with a snapshot: nobody knew the term, also not the segments that followed an empty
             // one.
-            boolean tellsTerm = sourceHeader.firstIndex() == afterIndex + 1 && sourceHeader.termBefore() != 0;
-            if (tellsTerm) {
+            boolean hasPreviousTerm = sourceHeader.firstIndex() == afterIndex + 1 && sourceHeader.termBefore() != 0;
+            if (hasPreviousTerm) {
                 requireTerm(sourceHeader.termBefore());
             }
         }
@@ -117,10 +117,10 @@ public final class WalConcatenator {
                 requireTerm(record.term());
             } else if (record.index() > afterIndex) {
                 WalEntry entry = WalScanner.entry(record, bytes);
-                boolean namesOthers = ofOthers && entry.type() == WalEntryType.CONFIGURATION;
+                boolean foreignConfiguration = foreignCluster && entry.type() == WalEntryType.CONFIGURATION;
                 add(
                         epoch,
-                        namesOthers
+                        foreignConfiguration
                                 ? new WalEntry(entry.term(), entry.index(), WalEntryType.NO_OP, 0, new byte[0])
                                 : entry);
             }

@@ -37,25 +37,25 @@ public final class WalExporter {
      * @throws WalGapException if the source does not have it, or has another one there
      */
     public long requireEntry(long index, long term) throws IOException {
-        EntryFinder known = new EntryFinder(index);
+        EntryFinder finder = new EntryFinder(index);
         WalReport report = new WalScanner(disk, source)
                 .expecting(clusterId)
                 .within(range)
                 .from(index)
                 .upTo(index)
-                .findings(known)
+                .scanRecords(finder)
                 .report();
         if (report.verdict() instanceof WalVerdict.Fault fault) {
             throw fault.toException();
         }
-        if (known.term != term) {
+        if (finder.term != term) {
             throw new WalGapException(
                     source,
-                    known.term < 0
+                    finder.term < 0
                             ? "it does not contain entry " + index
-                            : "entry " + index + " has term " + known.term + " instead of " + term);
+                            : "entry " + index + " has term " + finder.term + " instead of " + term);
         }
-        return known.epoch;
+        return finder.epoch;
     }
 
     private static final class EntryFinder implements WalRecordVisitor {

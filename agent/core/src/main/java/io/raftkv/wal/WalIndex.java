@@ -29,37 +29,37 @@ final class WalIndex {
     }
 
     long firstIndex() {
-        return reading(() -> segments.get(0).firstIndex());
+        return withReadLock(() -> segments.get(0).firstIndex());
     }
 
     long lastIndex() {
-        return reading(() -> lastIndex);
+        return withReadLock(() -> lastIndex);
     }
 
     /** The segment that is appended to. */
     Segment active() {
-        return reading(() -> segments.get(segments.size() - 1));
+        return withReadLock(() -> segments.get(segments.size() - 1));
     }
 
     /** @return 0 outside the log */
     long termAt(long index) {
-        return reading(() -> contains(index) ? terms.termAt(index) : 0);
+        return withReadLock(() -> contains(index) ? terms.termAt(index) : 0);
     }
 
     /** The term of the last entry, or of the one before the first when there is none; 0 when that is not known. */
     long lastTerm() {
-        return reading(() -> contains(lastIndex)
+        return withReadLock(() -> contains(lastIndex)
                 ? terms.termAt(lastIndex)
                 : segments.get(0).header().termBefore());
     }
 
     WalEntry recent(long index) {
-        return reading(() -> recent.get(index));
+        return withReadLock(() -> recent.get(index));
     }
 
     /** @return null outside the log */
     RecordLocation locate(long index) {
-        return reading(() -> {
+        return withReadLock(() -> {
             if (!contains(index)) {
                 return null;
             }
@@ -86,12 +86,13 @@ final class WalIndex {
         return segments.get(low);
     }
 
-    List<SegmentInfo> infos() {
-        return reading(() -> segments.stream().map(Segment::info).toList());
+    List<SegmentInfo> segmentInfos() {
+        return withReadLock(() -> segments.stream().map(Segment::info).toList());
     }
 
     long sizeBytes() {
-        return reading(() -> segments.stream().mapToLong(Segment::sizeBytes).sum());
+        return withReadLock(
+                () -> segments.stream().mapToLong(Segment::sizeBytes).sum());
     }
 
     /** @throws IllegalArgumentException if they do not follow the last entry, or are too large */
@@ -111,8 +112,8 @@ final class WalIndex {
     }
 
     /** Makes durable entries visible. */
-    void appended(List<WalEntry> entries, long allocatedBytes) {
-        changing(() -> {
+    void publishAppended(List<WalEntry> entries, long allocatedBytes) {
+        withWriteLock(() -> {
             Segment segment = segments.get(segments.size() - 1);
             for (WalEntry entry : entries) {
                 segment.add(RecordHeader.recordBytes(entry.payload().length));
@@ -125,11 +126,11 @@ final class WalIndex {
     }
 
     void addSegment(Segment segment) {
-        changing(() -> segments.add(segment));
+        withWriteLock(() -> segments.add(segment));
     }
 
-    void resized(Segment segment, long sizeBytes) {
-        changing(() -> segment.sizeBytes(sizeBytes));
+    void updateSize(Segment segment, long sizeBytes) {
+        withWriteLock(() -> segment.sizeBytes(sizeBytes));
     }
 
     /** @return the segments that lie wholly below the index and every hold, oldest first; never the active one */
@@ -140,7 +141,7 @@ final class WalIndex {
     /** The same, so many at most. */
     List<Segment> dropPrefix(long firstIndexKept, int segmentsMax) {
         List<Segment> dropped = new ArrayList<>();
-        changing(() -> {
+        withWriteLock(() -> {
             long kept = holds.stream().mapToLong(RetentionHold::firstIndex).reduce(firstIndexKept, Math::min);
             while (dropped.size() < segmentsMax
                     && segments.size() > 1
@@ -155,13 +156,13 @@ final class WalIndex {
 
     /**
      * Hides what is above the index. The last remaining segment still knows where its hidden entries lie, until
-     * {@link #cutActive}.
+     * {@link #truncateActive}.
      *
      * @return the segments that lie wholly above it, newest first; never the oldest one
      */
     List<Segment> dropSuffix(long lastIndexKept) {
         List<Segment> dropped = new ArrayList<>();
-        changing(() -> {
+        withWriteLock(() -> {
             while (segments.size() > 1 && segments.get(segments.size() - 1).firstIndex() > lastIndexKept) {
                 dropped.add(segments.remove(segments.size() - 1));
             }
@@ -174,20 +175,20 @@ final class WalIndex {
 
     /** Bytes of the segments that have an entry from the one index on, and none from the other one on. */
     long bytesBetween(long firstIndex, long firstIndexKept) {
-        return reading(() -> segments.subList(0, segments.size() - 1).stream()
+        return withReadLock(() -> segments.subList(0, segments.size() - 1).stream()
                 .filter(segment -> segment.lastIndex() >= firstIndex && segment.lastIndex() < firstIndexKept)
                 .mapToLong(Segment::sizeBytes)
                 .sum());
     }
 
-    void cutActive() {
-        changing(() -> segments.get(segments.size() - 1).dropAfter(lastIndex));
+    void truncateActive() {
+        withWriteLock(() -> segments.get(segments.size() - 1).dropAfter(lastIndex));
     }
 
     /** @return what was there before, oldest first */
-    List<Segment> startOver(Segment segment) {
+    List<Segment> reset(Segment segment) {
         List<Segment> obsolete = new ArrayList<>();
-        changing(() -> {
+        withWriteLock(() -> {
             obsolete.addAll(segments);
             segments.clear();
             segments.add(segment);
@@ -201,11 +202,11 @@ final class WalIndex {
     /** @return what ends it */
     Runnable hold(long firstIndex) {
         RetentionHold hold = new RetentionHold(firstIndex);
-        changing(() -> holds.add(hold));
-        return () -> changing(() -> holds.remove(hold));
+        withWriteLock(() -> holds.add(hold));
+        return () -> withWriteLock(() -> holds.remove(hold));
     }
 
-    private <T> T reading(Supplier<T> body) {
+    private <T> T withReadLock(Supplier<T> body) {
         lock.readLock().lock();
         try {
             return body.get();
@@ -214,7 +215,7 @@ final class WalIndex {
         }
     }
 
-    private void changing(Runnable body) {
+    private void withWriteLock(Runnable body) {
         lock.writeLock().lock();
         try {
             body.run();
@@ -224,7 +225,7 @@ final class WalIndex {
     }
 
     List<Segment> all() {
-        return reading(() -> List.copyOf(segments));
+        return withReadLock(() -> List.copyOf(segments));
     }
 
     /** Compared by identity: two backups may hold the same index. */

@@ -7,7 +7,7 @@ public interface WalListener {
     WalListener NONE = new WalListener() {};
 
     /** One group commit: written and forced. */
-    default void appended(int entries, long bytes, long forceNanos) {}
+    default void appended(int entries, long bytes, long fsyncNanos) {}
 
     /** Segments that a snapshot made superfluous were deleted. */
     default void compacted(long bytes, long nanos) {}

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class WalRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
     private static final int ZEROS_BYTES = 64 << 10;
-    private static final int COPIED_BYTES = 1 << 20;
+    private static final int REWRITE_CHUNK_BYTES = 1 << 20;
 
     private WalRecovery() {}
 
@@ -41,12 +41,12 @@ public final class WalRecovery {
         disk.createDirectories(directory);
         IndexBuilder loaded = new IndexBuilder(disk);
         try {
-            WalScanResult findings = new WalScanner(disk, directory)
+            WalScanResult scan = new WalScanner(disk, directory)
                     .expecting(options.clusterId())
-                    .findings(loaded);
-            requireUsable(findings, options);
-            long tornBytes = repair(disk, directory, findings);
-            WalIndex index = loaded.index(() -> firstSegment(disk, directory, options));
+                    .scanRecords(loaded);
+            requireUsable(scan, options);
+            long tornBytes = repair(disk, directory, scan);
+            WalIndex index = loaded.build(() -> firstSegment(disk, directory, options));
             Wal wal = new Wal(disk, directory, options, listener, index, background);
             log(directory, wal, tornBytes);
             return new RecoveredWal(wal, loaded.configurations(), tornBytes);
@@ -66,11 +66,11 @@ public final class WalRecovery {
                 tornBytes);
     }
 
-    private static void requireUsable(WalScanResult findings, WalOptions options) throws WalCorruptException {
-        if (findings.report().verdict() instanceof WalVerdict.Fault fault) {
+    private static void requireUsable(WalScanResult scan, WalOptions options) throws WalCorruptException {
+        if (scan.report().verdict() instanceof WalVerdict.Fault fault) {
             throw fault.toException();
         }
-        List<ScannedSegment> segments = findings.segments();
+        List<ScannedSegment> segments = scan.segments();
         if (!segments.isEmpty() && last(segments).header().epoch() > options.epoch()) {
             throw new WalCorruptException(
                     last(segments).file(),
@@ -89,8 +89,8 @@ public final class WalRecovery {
      *
      * @return how many bytes of a torn tail were cut
      */
-    private static long repair(Disk disk, Path directory, WalScanResult findings) throws IOException {
-        List<Path> disposable = new ArrayList<>(findings.obsolete());
+    private static long repair(Disk disk, Path directory, WalScanResult scan) throws IOException {
+        List<Path> disposable = new ArrayList<>(scan.obsolete());
         disk.list(directory).stream()
                 .filter(file -> file.getFileName().toString().endsWith(SegmentName.SPARE_SUFFIX))
                 .forEach(disposable::add);
@@ -98,13 +98,13 @@ public final class WalRecovery {
             disk.delete(file);
         }
         disk.syncDirectory(directory);
-        List<ScannedSegment> segments = findings.segments();
-        for (int at = 0; at + 1 < segments.size(); at++) {
-            if (segments.get(at).result().end() != SegmentEnd.SEALED) {
-                seal(disk, segments.get(at));
+        List<ScannedSegment> segments = scan.segments();
+        for (int position = 0; position + 1 < segments.size(); position++) {
+            if (segments.get(position).result().end() != SegmentEnd.SEALED) {
+                seal(disk, segments.get(position));
             }
         }
-        return segments.isEmpty() ? 0 : settleEnd(disk, last(segments));
+        return segments.isEmpty() ? 0 : repairTail(disk, last(segments));
     }
 
     /** The crash came between making the successor and sealing, or after a suffix was dropped. */
@@ -114,7 +114,7 @@ public final class WalRecovery {
                 segment.header().seed(), result.endOffset(), result.lastTerm(), result.lastIndex() + 1);
         try (DiskFile file = disk.openForWriting(segment.file())) {
             file.write(seal, result.endOffset());
-            file.force();
+            file.sync();
         }
     }
 
@@ -124,7 +124,7 @@ public final class WalRecovery {
      * the process ended because a force failed, the kernel counts those pages as written, and a force alone would pass
      * over them.
      */
-    private static long settleEnd(Disk disk, ScannedSegment last) throws IOException {
+    private static long repairTail(Disk disk, ScannedSegment last) throws IOException {
         SegmentScanResult result = last.result();
         long tornBytes = result.end() == SegmentEnd.TORN ? result.garbageEnd() - result.endOffset() : 0;
         try (DiskFile file = disk.openForWriting(last.file())) {
@@ -137,28 +137,29 @@ public final class WalRecovery {
                         result.lastIndex());
                 zero(file, result.endOffset(), result.garbageEnd());
             }
-            writeAgain(file, result.lastBatchOffset(), result.endOffset());
-            file.force();
+            rewrite(file, result.lastBatchOffset(), result.endOffset());
+            file.sync();
         }
         return tornBytes;
     }
 
-    private static void writeAgain(DiskFile file, long from, long to) throws IOException {
-        long at = from;
-        while (at < to) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COPIED_BYTES, to - at));
+    private static void rewrite(DiskFile file, long from, long to) throws IOException {
+        long position = from;
+        while (position < to) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(REWRITE_CHUNK_BYTES, to - position));
             while (bytes.hasRemaining()) {
                 Check.invariant(
-                        file.read(bytes, at + bytes.position()) > 0, "the log became shorter after it was verified");
+                        file.read(bytes, position + bytes.position()) > 0,
+                        "the log became shorter after it was verified");
             }
-            file.write(bytes.flip(), at);
-            at += bytes.limit();
+            file.write(bytes.flip(), position);
+            position += bytes.limit();
         }
     }
 
     private static void zero(DiskFile file, long from, long to) throws IOException {
-        for (long at = from; at < to; at += ZEROS_BYTES) {
-            file.write(ByteBuffer.allocate((int) Math.min(ZEROS_BYTES, to - at)), at);
+        for (long position = from; position < to; position += ZEROS_BYTES) {
+            file.write(ByteBuffer.allocate((int) Math.min(ZEROS_BYTES, to - position)), position);
         }
     }
 
@@ -200,7 +201,7 @@ public final class WalRecovery {
         }
 
         /** To be called once the files will not change any more before the log is open. */
-        WalIndex index(FirstSegmentFactory firstSegment) throws IOException {
+        WalIndex build(FirstSegmentFactory firstSegment) throws IOException {
             if (segments.isEmpty()) {
                 segments.add(firstSegment.create());
             }

@@ -47,9 +47,9 @@ public final class WalSalvage {
     public static WalSalvage after(Disk disk, Path directory, UUID clusterId, long afterIndex, long afterTerm)
             throws IOException {
         WalSalvage salvage = new WalSalvage(disk, directory, clusterId, afterIndex, afterTerm);
-        List<SegmentHeader> run = salvage.run();
-        if (!run.isEmpty()) {
-            salvage.read(run.get(0), run.get(run.size() - 1));
+        List<SegmentHeader> contiguousSegments = salvage.contiguousSegments();
+        if (!contiguousSegments.isEmpty()) {
+            salvage.read(contiguousSegments.get(0), contiguousSegments.get(contiguousSegments.size() - 1));
         }
         return salvage;
     }
@@ -91,28 +91,28 @@ public final class WalSalvage {
     }
 
     /** The segments from the one on that holds the first entry wanted, as long as each follows the one before. */
-    private List<SegmentHeader> run() throws IOException {
-        List<SegmentHeader> run = new ArrayList<>();
+    private List<SegmentHeader> contiguousSegments() throws IOException {
+        List<SegmentHeader> contiguousSegments = new ArrayList<>();
         for (Path file : disk.list(directory)) {
             if (SegmentName.parse(file).isEmpty()) {
                 continue;
             }
             Optional<SegmentHeader> header = header(file);
             boolean follows = header.isPresent()
-                    && !run.isEmpty()
-                    && isNext(run.get(run.size() - 1), header.get())
+                    && !contiguousSegments.isEmpty()
+                    && isNext(contiguousSegments.get(contiguousSegments.size() - 1), header.get())
                     && !header.get().startsOver();
             boolean begins = header.isPresent() && header.get().firstIndex() <= afterIndex + 1;
             if (begins) {
-                run.clear();
+                contiguousSegments.clear();
             }
             if (begins || follows) {
-                run.add(header.get());
-            } else if (!run.isEmpty()) {
+                contiguousSegments.add(header.get());
+            } else if (!contiguousSegments.isEmpty()) {
                 break;
             }
         }
-        return run;
+        return contiguousSegments;
     }
 
     private static boolean isNext(SegmentHeader before, SegmentHeader next) {
@@ -125,10 +125,10 @@ public final class WalSalvage {
     private Optional<SegmentHeader> header(Path file) throws IOException {
         try (DiskFile opened = disk.openForReading(file)) {
             SegmentHeader header = SegmentHeader.decode(
-                    new FileWindow(opened).at(0, SegmentHeader.SIZE_BYTES).slice());
-            boolean own = header.clusterId().equals(clusterId);
+                    new FileWindow(opened).read(0, SegmentHeader.SIZE_BYTES).slice());
+            boolean sameCluster = header.clusterId().equals(clusterId);
             return Optional.of(header)
-                    .filter(read -> own
+                    .filter(read -> sameCluster
                             && SegmentName.of(read)
                                     .equals(SegmentName.parse(file).orElseThrow()));
         } catch (MalformedHeaderException e) {
@@ -137,11 +137,11 @@ public final class WalSalvage {
     }
 
     private void read(SegmentHeader first, SegmentHeader last) throws IOException {
-        SegmentRange found = new SegmentRange(first.sequence(), last.sequence());
+        SegmentRange scanRange = new SegmentRange(first.sequence(), last.sequence());
         long[] termAtPosition = {first.firstIndex() == afterIndex + 1 ? first.termBefore() : 0};
         WalReport report = new WalScanner(disk, directory)
                 .expecting(clusterId)
-                .within(found)
+                .within(scanRange)
                 .run((entry, file, offset, length) -> {
                     if (entry.index() == afterIndex) {
                         termAtPosition[0] = entry.term();
@@ -149,7 +149,7 @@ public final class WalSalvage {
                 });
         boolean sameHistory = termAtPosition[0] == afterTerm || termAtPosition[0] == 0;
         if (report.lastIndex() > afterIndex && sameHistory) {
-            range = found;
+            range = scanRange;
             lastIndex = report.lastIndex();
             lastTerm = report.lastTerm();
             lastStampMillis = report.lastStampMillis();

@@ -74,18 +74,18 @@ public final class WalScanner {
                 visitor.entry(entry(header, record), file, offset, header.recordBytes());
             }
         };
-        return findings(copying).report();
+        return scanRecords(copying).report();
     }
 
-    WalScanResult findings(WalRecordVisitor visitor) throws IOException {
+    WalScanResult scanRecords(WalRecordVisitor visitor) throws IOException {
         try (OpenSegments files = OpenSegments.open(disk, directory, range)) {
-            return judge(files, visitor);
+            return scanSegments(files, visitor);
         }
     }
 
-    WalScanResult judge(OpenSegments files, WalRecordVisitor visitor) throws IOException {
-        Optional<WalVerdict> fault = files.fault(clusterId);
-        List<ScannedSegment> judged = new ArrayList<>();
+    WalScanResult scanSegments(OpenSegments files, WalRecordVisitor visitor) throws IOException {
+        Optional<WalVerdict> fault = files.checkSequence(clusterId);
+        List<ScannedSegment> scanned = new ArrayList<>();
         if (fault.isEmpty()) {
             for (OpenSegment segment : files.live()) {
                 Optional<SegmentHeader> successor = files.successorOf(segment);
@@ -95,15 +95,15 @@ public final class WalScanner {
                 visitor.segment(segment.file(), segment.header());
                 SegmentScanResult result = scan(segment, visitor);
                 segment.window().release();
-                judged.add(new ScannedSegment(
+                scanned.add(new ScannedSegment(
                         segment.file(), segment.header(), segment.window().size(), result));
-                fault = faultOf(segment, result, successor);
+                fault = checkSegment(segment, result, successor);
                 if (fault.isPresent() || result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
                     break;
                 }
             }
         }
-        return new WalScanResult(judged, files.obsolete(), report(judged, fault));
+        return new WalScanResult(scanned, files.obsolete(), report(scanned, fault));
     }
 
     private SegmentScanResult scan(OpenSegment segment, WalRecordVisitor visitor) throws IOException {
@@ -116,7 +116,7 @@ public final class WalScanner {
         });
     }
 
-    private Optional<WalVerdict> faultOf(
+    private Optional<WalVerdict> checkSegment(
             OpenSegment segment, SegmentScanResult result, Optional<SegmentHeader> successor) {
         if (result.end() == SegmentEnd.STOPPED || result.lastIndex() >= upTo) {
             return Optional.empty();
@@ -124,11 +124,14 @@ public final class WalScanner {
         if (result.end() == SegmentEnd.DAMAGED) {
             return Optional.of(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
         }
-        return successor.isPresent() ? faultBefore(successor.get(), segment, result) : faultAtTheEnd(segment, result);
+        return successor.isPresent()
+                ? checkAgainstSuccessor(successor.get(), segment, result)
+                : checkTail(segment, result);
     }
 
     /** A segment with a successor was forced to its end before the successor was made, all but its seal. */
-    static Optional<WalVerdict> faultBefore(SegmentHeader successor, OpenSegment segment, SegmentScanResult result) {
+    static Optional<WalVerdict> checkAgainstSuccessor(
+            SegmentHeader successor, OpenSegment segment, SegmentScanResult result) {
         long missing = successor.firstIndex() - result.lastIndex() - 1;
         if (missing != 0) {
             return Optional.of(new WalVerdict.Damaged(
@@ -154,7 +157,7 @@ public final class WalScanner {
         return Optional.empty();
     }
 
-    static Optional<WalVerdict> faultAtTheEnd(OpenSegment segment, SegmentScanResult result) {
+    static Optional<WalVerdict> checkTail(OpenSegment segment, SegmentScanResult result) {
         return switch (result.end()) {
             case SEALED ->
                 Optional.of(new WalVerdict.NotContiguous(
@@ -168,15 +171,15 @@ public final class WalScanner {
         };
     }
 
-    private WalReport report(List<ScannedSegment> judged, Optional<WalVerdict> fault) {
+    private WalReport report(List<ScannedSegment> scanned, Optional<WalVerdict> fault) {
         WalVerdict verdict = fault.orElseGet(WalVerdict.Whole::new);
-        if (judged.isEmpty()) {
+        if (scanned.isEmpty()) {
             return new WalReport(List.of(), 1, 0, 0, 0, 0, verdict);
         }
-        List<SegmentInfo> infos = judged.stream().map(WalScanner::info).toList();
-        SegmentHeader first = judged.get(0).header();
-        SegmentScanResult last = judged.get(judged.size() - 1).result();
-        long stamp = judged.stream()
+        List<SegmentInfo> infos = scanned.stream().map(WalScanner::info).toList();
+        SegmentHeader first = scanned.get(0).header();
+        SegmentScanResult last = scanned.get(scanned.size() - 1).result();
+        long stamp = scanned.stream()
                 .mapToLong(segment -> segment.result().lastStampMillis())
                 .max()
                 .orElse(0);

@@ -19,7 +19,7 @@ import java.util.UUID;
  */
 public final class WalVerifier implements Closeable {
     private final Disk disk;
-    private final List<WalVerdict> found = new ArrayList<>();
+    private final List<WalVerdict> verdicts = new ArrayList<>();
     private final List<DiskFile> opened = new ArrayList<>();
     /** {@code null} stands for a file that is no segment, so that its neighbours are not compared with each other. */
     private final List<OpenSegment> segments = new ArrayList<>();
@@ -33,20 +33,20 @@ public final class WalVerifier implements Closeable {
      * @return every fault, and the torn tail if there is one, in the order of the log; empty for a whole log
      * @throws IOException if the directory cannot be listed; a file that cannot be read is a fault
      */
-    public static List<WalVerdict> of(Disk disk, Path directory, Optional<UUID> expected) throws IOException {
+    public static List<WalVerdict> verify(Disk disk, Path directory, Optional<UUID> expected) throws IOException {
         try (WalVerifier examination = new WalVerifier(disk)) {
-            examination.openFrom(disk.list(directory).stream()
+            examination.openSegments(disk.list(directory).stream()
                     .filter(file -> file.getFileName().toString().endsWith(SegmentName.SUFFIX))
                     .toList());
-            examination.judge(expected);
-            return List.copyOf(examination.found);
+            examination.check(expected);
+            return List.copyOf(examination.verdicts);
         }
     }
 
     /** From the newest backwards: what a segment that starts over made obsolete does not matter any more. */
-    private void openFrom(List<Path> files) {
-        for (int at = files.size() - 1; at >= 0; at--) {
-            OpenSegment segment = openOne(files.get(at));
+    private void openSegments(List<Path> files) {
+        for (int position = files.size() - 1; position >= 0; position--) {
+            OpenSegment segment = openOne(files.get(position));
             segments.add(0, segment);
             if (segment != null && segment.header().startsOver()) {
                 return;
@@ -57,74 +57,75 @@ public final class WalVerifier implements Closeable {
     private OpenSegment openOne(Path file) {
         Optional<SegmentName> name = SegmentName.parse(file);
         if (name.isEmpty()) {
-            found.add(0, new WalVerdict.NotContiguous(file, 0, "this is not the name of a log segment"));
+            verdicts.add(0, new WalVerdict.NotContiguous(file, 0, "this is not the name of a log segment"));
             return null;
         }
         try {
             DiskFile data = disk.openForReading(file);
             opened.add(data);
             FileWindow window = new FileWindow(data);
-            SegmentHeader header =
-                    SegmentHeader.decode(window.at(0, SegmentHeader.SIZE_BYTES).slice());
+            SegmentHeader header = SegmentHeader.decode(
+                    window.read(0, SegmentHeader.SIZE_BYTES).slice());
             window.release();
             if (SegmentName.of(header).equals(name.get())) {
                 return new OpenSegment(file, header, data, window);
             }
-            found.add(
+            verdicts.add(
                     0,
                     new WalVerdict.NotContiguous(
                             file,
                             SegmentHeader.SEQUENCE_OFFSET,
                             "the file was renamed; its name was " + SegmentName.of(header)));
         } catch (MalformedHeaderException e) {
-            found.add(0, new WalVerdict.Damaged(file, e.offset(), e.getMessage()));
+            verdicts.add(0, new WalVerdict.Damaged(file, e.offset(), e.getMessage()));
         } catch (IOException e) {
-            found.add(0, unreadable(file, e));
+            verdicts.add(0, unreadable(file, e));
         }
         return null;
     }
 
-    private void judge(Optional<UUID> expected) {
+    private void check(Optional<UUID> expected) {
         Optional<UUID> clusterId = expected;
-        OpenSegment before = null;
-        for (int at = 0; at < segments.size(); at++) {
-            OpenSegment segment = segments.get(at);
+        OpenSegment previous = null;
+        for (int position = 0; position < segments.size(); position++) {
+            OpenSegment segment = segments.get(position);
             if (segment != null) {
-                UUID own = segment.header().clusterId();
-                clusterId = clusterId.or(() -> Optional.of(own));
-                if (!own.equals(clusterId.get())) {
-                    found.add(new WalVerdict.ForeignCluster(segment.file(), clusterId.get(), own));
+                UUID actual = segment.header().clusterId();
+                clusterId = clusterId.or(() -> Optional.of(actual));
+                if (!actual.equals(clusterId.get())) {
+                    verdicts.add(new WalVerdict.ForeignCluster(segment.file(), clusterId.get(), actual));
                 }
-                if (before != null) {
-                    OpenSegments.faultBetween(before.header(), segment).ifPresent(found::add);
+                if (previous != null) {
+                    OpenSegments.checkContinuity(previous.header(), segment).ifPresent(verdicts::add);
                 }
-                judge(segment, at);
+                check(segment, position);
             }
-            before = segment;
+            previous = segment;
         }
     }
 
-    private void judge(OpenSegment segment, int at) {
+    private void check(OpenSegment segment, int position) {
         try {
             SegmentScanResult result =
                     new SegmentScanner(segment.window(), segment.header()).run((header, offset, record) -> true);
             segment.window().release();
             if (result.end() == SegmentEnd.DAMAGED) {
-                found.add(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
-            } else if (at + 1 == segments.size()) {
-                WalScanner.faultAtTheEnd(segment, result).ifPresent(found::add);
-            } else if (follows(segments.get(at + 1), segment)) {
-                WalScanner.faultBefore(segments.get(at + 1).header(), segment, result)
-                        .ifPresent(found::add);
+                verdicts.add(new WalVerdict.Damaged(segment.file(), result.endOffset(), result.reason()));
+            } else if (position + 1 == segments.size()) {
+                WalScanner.checkTail(segment, result).ifPresent(verdicts::add);
+            } else if (follows(segments.get(position + 1), segment)) {
+                WalScanner.checkAgainstSuccessor(segments.get(position + 1).header(), segment, result)
+                        .ifPresent(verdicts::add);
             }
         } catch (IOException e) {
-            found.add(unreadable(segment.file(), e));
+            verdicts.add(unreadable(segment.file(), e));
         }
     }
 
     /** Otherwise the neighbour has its own fault, which says all there is to say. */
     private static boolean follows(OpenSegment next, OpenSegment segment) {
-        return next != null && OpenSegments.faultBetween(segment.header(), next).isEmpty();
+        return next != null
+                && OpenSegments.checkContinuity(segment.header(), next).isEmpty();
     }
 
     private static WalVerdict unreadable(Path file, IOException cause) {

@@ -27,35 +27,35 @@ public final class AuditEndpoint {
     private static final Duration CLOCK_STEP_MAX = Duration.ofHours(1);
 
     private final String nodeId;
-    private final AgentAuditLog trail;
+    private final AgentAuditLog auditLog;
     private final Semaphore readers = new Semaphore(READERS_MAX);
 
-    /** @param trail {@code null} when {@code audit.enabled} is false */
-    public AuditEndpoint(String nodeId, AgentAuditLog trail) {
+    /** @param auditLog {@code null} when {@code audit.enabled} is false */
+    public AuditEndpoint(String nodeId, AgentAuditLog auditLog) {
         this.nodeId = nodeId;
-        this.trail = trail;
+        this.auditLog = auditLog;
     }
 
     void list(Exchange exchange) {
-        QueryParameters asked = exchange.parameters();
-        EntryCollector found = new EntryCollector(
-                asked.integer("limit", LIMIT, 1, LIMIT_MAX),
-                asked.time("since", Instant.EPOCH),
-                asked.time("until", Instant.MAX));
-        if (trail == null) {
+        QueryParameters query = exchange.parameters();
+        EntryCollector collector = new EntryCollector(
+                query.integer("limit", LIMIT, 1, LIMIT_MAX),
+                query.time("since", Instant.EPOCH),
+                query.time("until", Instant.MAX));
+        if (auditLog == null) {
             throw new ApiException(ErrorCode.UNKNOWN_PATH, "this node has no audit log: audit.enabled is false");
         }
         if (!readers.tryAcquire()) {
             throw new ApiException(ErrorCode.OVERLOADED, "another request is already reading the audit log; try again");
         }
         try {
-            AuditReader.newestFirst(trail.files(), found::take);
+            AuditReader.newestFirst(auditLog.files(), collector::accept);
         } catch (IOException e) {
             throw new ApiException(ErrorCode.INTERNAL, "cannot read the audit log: " + e.getMessage());
         } finally {
             readers.release();
         }
-        exchange.answerJson(200, new AuditResponse(nodeId, found.entries, found.more, found.damagedLines));
+        exchange.respondJson(200, new AuditResponse(nodeId, collector.entries, collector.more, collector.corruptLines));
     }
 
     /**
@@ -68,7 +68,7 @@ public final class AuditEndpoint {
         private final Instant until;
         private final List<AuditEntry> entries = new ArrayList<>();
         private boolean more;
-        private int damagedLines;
+        private int corruptLines;
 
         EntryCollector(int limit, Instant since, Instant until) {
             this.limit = limit;
@@ -76,14 +76,14 @@ public final class AuditEndpoint {
             this.until = until;
         }
 
-        boolean take(String line) {
+        boolean accept(String line) {
             AuditEntry entry;
             Instant time;
             try {
                 entry = Json.mapper().readValue(line, AuditEntry.class);
                 time = Instant.parse(entry.time());
             } catch (JsonProcessingException | DateTimeParseException | NullPointerException e) {
-                damagedLines++;
+                corruptLines++;
                 return true;
             }
             if (time.isBefore(since)) {

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * looked up, so a refusal says nothing about it: these calls throw {@link ApiException} FORBIDDEN.
  */
 public final class AuthorizingKvService {
-    static final String WATCHES_OFF = "watches and waiting requests are disabled on this node: watch.history is 0";
+    static final String WATCHES_DISABLED = "watches and waiting requests are disabled on this node: watch.history is 0";
     /** To watch when only the time matters. There is no key in it, so everybody may. */
     static final KeyRange NO_KEY = KeyRange.only(Bytes.EMPTY);
 
@@ -47,8 +47,8 @@ public final class AuthorizingKvService {
 
     CompletableFuture<Optional<StoredValue>> get(
             Caller caller, Bytes key, ReadConsistency consistency, RequestTrace trace) {
-        if (!may(caller, Role.READ, key)) {
-            throw refusal(caller, "", Role.READ, "read", "");
+        if (!permits(caller, Role.READ, key)) {
+            throw forbidden(caller, "", Role.READ, "read", "");
         }
         return kv.get(key, consistency, trace);
     }
@@ -57,7 +57,7 @@ public final class AuthorizingKvService {
     CompletableFuture<CommandResult> write(
             Caller caller, List<Condition> conditions, List<Mutation> mutations, RequestTrace trace) {
         requireWritable(caller, conditions, mutations);
-        if (!Mutation.areTimed(mutations)) {
+        if (!Mutation.anyTimed(mutations)) {
             return kv.write(conditions, mutations, trace);
         }
         return sessions.admit(caller, mutations, trace)
@@ -72,17 +72,17 @@ public final class AuthorizingKvService {
 
     /** A condition tells whether its key exists, so it is a read. */
     void requireWritable(Caller caller, List<Condition> conditions, List<Mutation> mutations) {
-        if (caller.has(Role.WRITE)) {
+        if (caller.hasRole(Role.WRITE)) {
             return;
         }
         for (int i = 0; i < mutations.size(); i++) {
-            if (!may(caller, Role.WRITE, mutations.get(i).key())) {
-                throw refusal(caller, mutations.size() > 1 ? "operations[" + i + "]: " : "", Role.WRITE, "write", "");
+            if (!permits(caller, Role.WRITE, mutations.get(i).key())) {
+                throw forbidden(caller, mutations.size() > 1 ? "operations[" + i + "]: " : "", Role.WRITE, "write", "");
             }
         }
         for (int i = 0; i < conditions.size(); i++) {
-            if (!may(caller, Role.READ, conditions.get(i).key())) {
-                throw refusal(caller, "conditions[" + i + "]: ", Role.READ, "read", "");
+            if (!permits(caller, Role.READ, conditions.get(i).key())) {
+                throw forbidden(caller, "conditions[" + i + "]: ", Role.READ, "read", "");
             }
         }
     }
@@ -99,37 +99,38 @@ public final class AuthorizingKvService {
 
     /** See {@link WatchHub#revision}. @throws ApiException BAD_REQUEST if watches are switched off */
     long watchedRevision() {
-        return watches.orElseThrow(() -> QueryParameters.bad(WATCHES_OFF)).revision();
+        return watches.orElseThrow(() -> QueryParameters.badRequest(WATCHES_DISABLED))
+                .revision();
     }
 
     /** @throws ApiException UNKNOWN_PATH if watches are off */
-    WatchSubscription watch(Caller caller, WatchRequest request, WatchSink receiver) {
+    WatchSubscription watch(Caller caller, WatchRequest request, WatchSink watchSink) {
         if (!request.subject().range().equals(NO_KEY)) {
             requireReadable(caller, request.subject().range(), "watch");
         }
-        return watches.orElseThrow(() -> new ApiException(ErrorCode.UNKNOWN_PATH, WATCHES_OFF))
-                .open(request, receiver);
+        return watches.orElseThrow(() -> new ApiException(ErrorCode.UNKNOWN_PATH, WATCHES_DISABLED))
+                .open(request, watchSink);
     }
 
-    static boolean may(Caller caller, Role role, Bytes key) {
-        return caller.has(role)
+    static boolean permits(Caller caller, Role role, Bytes key) {
+        return caller.hasRole(role)
                 || caller.prefixesOf(role).stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix)));
     }
 
     /** A range is never filtered: one that silently lacks keys would be taken for whole. */
-    private static void requireReadable(Caller caller, KeyRange asked, String verb) {
-        if (caller.has(Role.READ)) {
+    private static void requireReadable(Caller caller, KeyRange range, String verb) {
+        if (caller.hasRole(Role.READ)) {
             return;
         }
         List<String> prefixes = caller.prefixesOf(Role.READ);
-        if (prefixes.stream().noneMatch(prefix -> asked.equals(asked.intersect(KeyRange.prefix(Bytes.utf8(prefix)))))) {
-            throw refusal(caller, "", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
+        if (prefixes.stream().noneMatch(prefix -> range.equals(range.intersect(KeyRange.prefix(Bytes.utf8(prefix)))))) {
+            throw forbidden(caller, "", Role.READ, verb, prefixes.isEmpty() ? "" : ": add prefix=" + prefixes.get(0));
         }
     }
 
-    private static ApiException refusal(Caller caller, String where, Role role, String verb, String advice) {
+    private static ApiException forbidden(Caller caller, String location, Role role, String verb, String advice) {
         List<String> prefixes = caller.prefixesOf(role);
-        String may = prefixes.isEmpty() ? "not " + verb : verb + " only below " + String.join(" or ", prefixes);
-        return new ApiException(ErrorCode.FORBIDDEN, where + "this token may " + may + advice);
+        String permits = prefixes.isEmpty() ? "not " + verb : verb + " only below " + String.join(" or ", prefixes);
+        return new ApiException(ErrorCode.FORBIDDEN, location + "this token may " + permits + advice);
     }
 }

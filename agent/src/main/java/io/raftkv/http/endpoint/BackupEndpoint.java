@@ -65,9 +65,9 @@ public final class BackupEndpoint implements AutoCloseable {
 
     private final NodeService node;
     private final BackupMetrics metrics;
-    private final Semaphore places = new Semaphore(STREAMS_MAX);
+    private final Semaphore streamPermits = new Semaphore(STREAMS_MAX);
     private final ExecutorService threads = new ThreadPoolExecutor(
-            0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("backup"));
+            0, STREAMS_MAX + 1, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.factory("backup"));
 
     public BackupEndpoint(NodeService node, BackupMetrics metrics) {
         this.node = node;
@@ -77,21 +77,21 @@ public final class BackupEndpoint implements AutoCloseable {
     void backup(Exchange exchange) {
         Source source = source(exchange);
         long bytesPerSecond = 1024L * exchange.parameters().integer("rate", 0, 0, RATE_MAX);
-        Duration stall =
+        Duration stallTimeout =
                 Duration.ofSeconds(exchange.parameters().integer("stall", STALL_SECONDS, 1, STALL_SECONDS_MAX));
-        if (!places.tryAcquire()) {
+        if (!streamPermits.tryAcquire()) {
             throw new ApiException(ErrorCode.OVERLOADED, "this node is already sending " + STREAMS_MAX + " backups");
         }
         try {
             threads.execute(() -> {
                 try (RunningBackup ignored = metrics.running()) {
-                    serve(exchange, source, stall, bytesPerSecond);
+                    serve(exchange, source, stallTimeout, bytesPerSecond);
                 } finally {
-                    places.release();
+                    streamPermits.release();
                 }
             });
         } catch (RejectedExecutionException e) {
-            places.release();
+            streamPermits.release();
             throw new ApiException(ErrorCode.NOT_READY, "this node is stopping");
         }
     }
@@ -103,21 +103,21 @@ public final class BackupEndpoint implements AutoCloseable {
 
     private Source source(Exchange exchange) {
         ReadConsistency consistency = KeyEndpoints.consistency(exchange);
-        Optional<ParentBackup> continued = IncrementalBackupParameters.of(exchange.parameters());
+        Optional<ParentBackup> parent = IncrementalBackupParameters.of(exchange.parameters());
         Optional<String> from = exchange.parameters().text(FROM);
         if (from.isEmpty()) {
-            return () -> node.backup(consistency, continued);
+            return () -> node.backup(consistency, parent);
         }
         if (!from.get().equals(OLDEST)) {
-            throw QueryParameters.bad("query parameter '" + FROM + "' must be " + OLDEST);
+            throw QueryParameters.badRequest("query parameter '" + FROM + "' must be " + OLDEST);
         }
-        if (continued.isPresent()) {
-            throw QueryParameters.bad("query parameter '" + FROM + "' cannot be used for an incremental backup");
+        if (parent.isPresent()) {
+            throw QueryParameters.badRequest("query parameter '" + FROM + "' cannot be used for an incremental backup");
         }
-        return () -> node.pastBackup(consistency);
+        return () -> node.backupFromOldest(consistency);
     }
 
-    private void serve(Exchange exchange, Source source, Duration stall, long bytesPerSecond) {
+    private void serve(Exchange exchange, Source source, Duration stallTimeout, long bytesPerSecond) {
         try (OutgoingBackup backup = source.prepare()) {
             exchange.responseHeader(new HttpField(NAME, backup.name()));
             exchange.responseHeader(
@@ -132,7 +132,7 @@ public final class BackupEndpoint implements AutoCloseable {
                         exchange,
                         backup,
                         response,
-                        new StreamingResponseBody(response, exchange::disconnect, stall, bytesPerSecond));
+                        new StreamingResponseBody(response, exchange::disconnect, stallTimeout, bytesPerSecond));
             }
         } catch (IOException | RuntimeException e) {
             // Nothing was sent yet: an answer can still say why.
@@ -142,12 +142,12 @@ public final class BackupEndpoint implements AutoCloseable {
     }
 
     private void stream(Exchange exchange, OutgoingBackup backup, Response response, StreamingResponseBody body) {
-        long begun = System.nanoTime();
-        MessageDigest digest = Sha256.start();
+        long startNanos = System.nanoTime();
+        MessageDigest digest = Sha256.newDigest();
         response.setTrailersSupplier(() -> HttpFields.build()
                 .put(SHA256, HexFormat.of().formatHex(copy(digest).digest())));
         // From here to its end, the body itself limits how long a client may stop reading.
-        long idleMillis = exchange.limitIdleness(0);
+        long idleMillis = exchange.setIdleTimeout(0);
         try {
             DigestOutputStream digested = new DigestOutputStream(body, digest);
             backup.writeTo(digested);
@@ -160,11 +160,11 @@ public final class BackupEndpoint implements AutoCloseable {
                     body.bytes(),
                     exchange.requestId(),
                     e.toString());
-            exchange.streamed(body.bytes());
+            exchange.recordStreamedBytes(body.bytes());
             exchange.failed(e);
             return;
         } finally {
-            exchange.limitIdleness(idleMillis);
+            exchange.setIdleTimeout(idleMillis);
         }
         metrics.sent(body.bytes());
         LOG.info(
@@ -172,9 +172,9 @@ public final class BackupEndpoint implements AutoCloseable {
                 backup.name(),
                 backup.last().index(),
                 body.bytes(),
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun),
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
                 exchange.requestId());
-        exchange.streamed(body.bytes());
+        exchange.recordStreamedBytes(body.bytes());
         exchange.succeeded();
     }
 
@@ -216,7 +216,7 @@ public final class BackupEndpoint implements AutoCloseable {
                         .filter(name -> !missing.contains(name))
                         .findFirst()
                         .orElseThrow();
-                throw QueryParameters.bad("query parameter '" + given
+                throw QueryParameters.badRequest("query parameter '" + given
                         + "' is for an incremental backup, which also needs " + String.join(", ", missing));
             }
             LogPosition last = new LogPosition(count(parameters, AFTER_TERM), count(parameters, AFTER_INDEX));
@@ -227,12 +227,12 @@ public final class BackupEndpoint implements AutoCloseable {
                         count(parameters, EPOCH),
                         last));
             } catch (IllegalArgumentException e) {
-                throw QueryParameters.bad("query parameter 'parent' or 'cluster_id': " + e.getMessage());
+                throw QueryParameters.badRequest("query parameter 'parent' or 'cluster_id': " + e.getMessage());
             }
         }
 
         private static long count(QueryParameters parameters, String name) {
-            return parameters.count(name).orElseThrow();
+            return parameters.nonNegativeLong(name).orElseThrow();
         }
     }
 
@@ -245,24 +245,24 @@ public final class BackupEndpoint implements AutoCloseable {
 
         private final Response response;
         private final Runnable disconnect;
-        private final Duration stall;
+        private final Duration stallTimeout;
         private final long bytesPerSecond;
         private final long startNanos = System.nanoTime();
-        private byte[] filling = new byte[CHUNK_BYTES];
-        private byte[] leaving = new byte[CHUNK_BYTES];
+        private byte[] fillBuffer = new byte[CHUNK_BYTES];
+        private byte[] sendBuffer = new byte[CHUNK_BYTES];
         private int filled;
         private long bytes;
-        private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
+        private CompletableFuture<Void> pendingWrite = CompletableFuture.completedFuture(null);
 
         /**
          * @param disconnect ends the connection, and with it a write that waits
-         * @param stall a client that does not take {@link #CHUNK_BYTES} in this time is given up
+         * @param stallTimeout a client that does not take {@link #CHUNK_BYTES} in this time is given up
          * @param bytesPerSecond 0 for as fast as it goes
          */
-        StreamingResponseBody(Response response, Runnable disconnect, Duration stall, long bytesPerSecond) {
+        StreamingResponseBody(Response response, Runnable disconnect, Duration stallTimeout, long bytesPerSecond) {
             this.response = response;
             this.disconnect = disconnect;
-            this.stall = stall;
+            this.stallTimeout = stallTimeout;
             this.bytesPerSecond = bytesPerSecond;
         }
 
@@ -280,7 +280,7 @@ public final class BackupEndpoint implements AutoCloseable {
             int done = 0;
             while (done < length) {
                 int count = Math.min(length - done, CHUNK_BYTES - filled);
-                System.arraycopy(source, offset + done, filling, filled, count);
+                System.arraycopy(source, offset + done, fillBuffer, filled, count);
                 filled += count;
                 done += count;
                 if (filled == CHUNK_BYTES) {
@@ -292,29 +292,29 @@ public final class BackupEndpoint implements AutoCloseable {
         /** Sends what is left and ends the answer; until then the client can tell that it is not whole. */
         void finish() throws IOException {
             send(true);
-            awaitTaken();
+            awaitPendingWrite();
         }
 
         private void send(boolean last) throws IOException {
-            awaitTaken();
-            pace();
-            byte[] full = filling;
-            filling = leaving;
-            leaving = full;
+            awaitPendingWrite();
+            throttle();
+            byte[] full = fillBuffer;
+            fillBuffer = sendBuffer;
+            sendBuffer = full;
             ByteBuffer chunk = ByteBuffer.wrap(full, 0, filled);
             bytes += filled;
             filled = 0;
             CompletableFuture<Void> next = new CompletableFuture<>();
-            taken = next;
+            pendingWrite = next;
             response.write(last, chunk, Callback.from(() -> next.complete(null), next::completeExceptionally));
         }
 
-        private void awaitTaken() throws IOException {
+        private void awaitPendingWrite() throws IOException {
             try {
-                taken.get(stall.toMillis(), TimeUnit.MILLISECONDS);
+                pendingWrite.get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 disconnect.run();
-                throw new IOException("the client has read nothing for " + stall.toSeconds() + " s", e);
+                throw new IOException("the client has read nothing for " + stallTimeout.toSeconds() + " s", e);
             } catch (ExecutionException e) {
                 throw new IOException(
                         "the client has disconnected: " + e.getCause().getMessage(), e.getCause());
@@ -325,7 +325,7 @@ public final class BackupEndpoint implements AutoCloseable {
             }
         }
 
-        private void pace() {
+        private void throttle() {
             if (bytesPerSecond == 0) {
                 return;
             }

@@ -21,7 +21,7 @@ final class BatchConditions {
     /** Each of them costs a read of its whole value. */
     static final int VALUES_MAX = 128;
 
-    private final List<ParsedCondition> all = new ArrayList<>();
+    private final List<ParsedCondition> parsedConditions = new ArrayList<>();
 
     /** @param value {@code null} unless the key must have this one; {@code condition} is then a part of that */
     private record ParsedCondition(String name, Condition condition, Bytes value) {}
@@ -29,57 +29,58 @@ final class BatchConditions {
     /** @param unmet the first value that is another one; the conditions then mean nothing */
     record ResolvedConditions(List<Condition> conditions, Optional<UnmetBatchCondition> unmet) {}
 
-    BatchConditions(List<BatchCondition> asked, int keySizeBytesMax) {
-        for (BatchCondition condition : Objects.requireNonNullElse(asked, List.<BatchCondition>of())) {
-            all.add(wanted(condition, "conditions[" + all.size() + "]", keySizeBytesMax));
+    BatchConditions(List<BatchCondition> requested, int keySizeBytesMax) {
+        for (BatchCondition condition : Objects.requireNonNullElse(requested, List.<BatchCondition>of())) {
+            parsedConditions.add(parsed(condition, "conditions[" + parsedConditions.size() + "]", keySizeBytesMax));
         }
-        if (all.stream().filter(wanted -> wanted.value() != null).count() > VALUES_MAX) {
-            throw QueryParameters.bad(
+        if (parsedConditions.stream().filter(parsed -> parsed.value() != null).count() > VALUES_MAX) {
+            throw QueryParameters.badRequest(
                     "more than " + VALUES_MAX + " conditions compare a value: compare revisions instead");
         }
     }
 
-    private static ParsedCondition wanted(BatchCondition asked, String field, int keySizeBytesMax) {
-        if (asked == null
-                || Stream.of(asked.revision(), asked.exists(), asked.value())
+    private static ParsedCondition parsed(BatchCondition requested, String field, int keySizeBytesMax) {
+        if (requested == null
+                || Stream.of(requested.revision(), requested.exists(), requested.value())
                                 .filter(Objects::nonNull)
                                 .count()
                         != 1
-                || (asked.revision() != null && asked.revision() < 0)) {
-            throw QueryParameters.bad(
+                || (requested.revision() != null && requested.revision() < 0)) {
+            throw QueryParameters.badRequest(
                     field + ".revision must be a revision, or 0 if the key must not exist. A condition must have"
                             + " exactly one of 'revision', 'exists' and 'value'");
         }
-        Bytes key = BatchEndpoint.key(asked.key(), asked.keyEncoding(), field, keySizeBytesMax);
-        if (asked.value() != null) {
-            Bytes value = BatchEndpoint.bytes(asked.value(), asked.encoding(), field + ".value");
-            return new ParsedCondition(asked.key(), new Condition.Exists(key), value);
+        Bytes key = BatchEndpoint.key(requested.key(), requested.keyEncoding(), field, keySizeBytesMax);
+        if (requested.value() != null) {
+            Bytes value = BatchEndpoint.bytes(requested.value(), requested.encoding(), field + ".value");
+            return new ParsedCondition(requested.key(), new Condition.Exists(key), value);
         }
-        Condition condition = Boolean.TRUE.equals(asked.exists())
+        Condition condition = Boolean.TRUE.equals(requested.exists())
                 ? new Condition.Exists(key)
-                : new Condition.RevisionIs(key, Objects.requireNonNullElse(asked.revision(), 0L));
-        return new ParsedCondition(asked.key(), condition, null);
+                : new Condition.RevisionIs(key, Objects.requireNonNullElse(requested.revision(), 0L));
+        return new ParsedCondition(requested.key(), condition, null);
     }
 
     /** All but the values. */
     List<Condition> withoutValues() {
-        return all.stream().map(ParsedCondition::condition).toList();
+        return parsedConditions.stream().map(ParsedCondition::condition).toList();
     }
 
     /** With the revisions that the named values have now. */
-    CompletableFuture<ResolvedConditions> checkable(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
+    CompletableFuture<ResolvedConditions> resolve(Function<Bytes, CompletableFuture<Optional<StoredValue>>> read) {
         List<Condition> conditions = new ArrayList<>(withoutValues());
         CompletableFuture<Optional<UnmetBatchCondition>> firstUnmet =
                 CompletableFuture.completedFuture(Optional.empty());
-        for (int i = 0; i < all.size(); i++) {
-            if (namesValue(i)) {
+        for (int i = 0; i < parsedConditions.size(); i++) {
+            if (comparesValue(i)) {
                 int index = i;
                 CompletableFuture<Optional<UnmetBatchCondition>> unmet = read.apply(key(index))
-                        .thenApply(found -> {
-                            long revision = found.map(StoredValue::revision).orElse(0L);
+                        .thenApply(stored -> {
+                            long revision = stored.map(StoredValue::revision).orElse(0L);
                             conditions.set(index, new Condition.RevisionIs(key(index), revision));
-                            return found.map(StoredValue::value)
-                                            .equals(Optional.of(all.get(index).value()))
+                            return stored.map(StoredValue::value)
+                                            .equals(Optional.of(
+                                                    parsedConditions.get(index).value()))
                                     ? Optional.empty()
                                     : Optional.of(new UnmetBatchCondition(index, revision));
                         });
@@ -89,20 +90,20 @@ final class BatchConditions {
         return firstUnmet.thenApply(unmet -> new ResolvedConditions(conditions, unmet));
     }
 
-    boolean namesValue(int index) {
-        return all.get(index).value() != null;
+    boolean comparesValue(int index) {
+        return parsedConditions.get(index).value() != null;
     }
 
     Bytes key(int index) {
-        return all.get(index).condition().key();
+        return parsedConditions.get(index).condition().key();
     }
 
     String explain(UnmetBatchCondition unmet) {
-        ParsedCondition wanted = all.get(unmet.index());
+        ParsedCondition parsed = parsedConditions.get(unmet.index());
         String reason = unmet.revision() == 0 ? "does not exist" : "has a different value";
-        if (wanted.condition() instanceof Condition.RevisionIs expected) {
+        if (parsed.condition() instanceof Condition.RevisionIs expected) {
             reason = "has revision " + unmet.revision() + ", not " + expected.revision();
         }
-        return "conditions[" + unmet.index() + "] is not met: key '" + wanted.name() + "' " + reason;
+        return "conditions[" + unmet.index() + "] is not met: key '" + parsed.name() + "' " + reason;
     }
 }

@@ -47,46 +47,50 @@ public final class BatchEndpoint {
 
     private void attempt(Batch batch, int attempt) {
         Exchange exchange = batch.exchange();
-        exchange.answerWhen(batch.conditions().checkable(key -> read(exchange, key)), checkable -> {
-            if (checkable.unmet().isPresent()) {
-                refuse(batch, checkable.unmet().get());
+        exchange.respondWhen(batch.conditions().resolve(key -> read(exchange, key)), resolvedConditions -> {
+            if (resolvedConditions.unmet().isPresent()) {
+                reject(batch, resolvedConditions.unmet().get());
             } else if (attempt > KeyEndpoints.ATTEMPTS_MAX) {
                 exchange.error(
                         ErrorCode.OVERLOADED, "a key is changing too fast to compare its value; try again", null);
-            } else if (exchange.handOver()) {
-                exchange.answerWhen(
-                        kv.write(exchange.caller(), checkable.conditions(), batch.mutations(), exchange.trace()),
-                        result -> answer(batch, result, attempt));
+            } else if (exchange.tryMarkSubmitted()) {
+                exchange.respondWhen(
+                        kv.write(
+                                exchange.caller(),
+                                resolvedConditions.conditions(),
+                                batch.mutations(),
+                                exchange.trace()),
+                        result -> respond(batch, result, attempt));
             }
         });
     }
 
-    private void answer(Batch batch, CommandResult result, int attempt) {
+    private void respond(Batch batch, CommandResult result, int attempt) {
         if (!(result instanceof CommandResult.ConditionFailed failed)) {
-            batch.exchange().answerJson(200, response(batch.mutations(), (CommandResult.Written) result));
+            batch.exchange().respondJson(200, response(batch.mutations(), (CommandResult.Written) result));
             return;
         }
-        batch.exchange().takeBack();
-        if (batch.conditions().namesValue(failed.index())) {
+        batch.exchange().unmarkSubmitted();
+        if (batch.conditions().comparesValue(failed.index())) {
             attempt(batch, attempt + 1); // it was written since it was read, but perhaps with the same value
         } else {
-            refuse(batch, new UnmetBatchCondition(failed.index(), failed.actualRevision()));
+            reject(batch, new UnmetBatchCondition(failed.index(), failed.actualRevision()));
         }
     }
 
-    private void refuse(Batch batch, UnmetBatchCondition unmet) {
+    private void reject(Batch batch, UnmetBatchCondition unmet) {
         Exchange exchange = batch.exchange();
         String message = batch.conditions().explain(unmet);
         Bytes key = batch.conditions().key(unmet.index());
-        exchange.answerWhen(
+        exchange.respondWhen(
                 batch.showCurrent()
                         ? read(exchange, key)
                         : CompletableFuture.completedFuture(Optional.<StoredValue>empty()),
-                found -> exchange.error(
+                stored -> exchange.error(
                         ErrorCode.CONDITION_FAILED,
                         message,
                         unmet.revision(),
-                        found.map(now -> ListEndpoint.item(
+                        stored.map(now -> ListEndpoint.item(
                                         new ListItem(key, now.revision(), now.value(), now.end()), kv))
                                 .orElse(null)));
     }
@@ -104,23 +108,23 @@ public final class BatchEndpoint {
         for (BatchOperation operation : request.operations()) {
             String field = "operations[" + mutations.size() + "]";
             if (operation == null || operation.op() == null) {
-                throw bad(field + ".op is missing: put or delete");
+                throw badRequest(field + ".op is missing: put or delete");
             }
             Bytes key = key(operation.key(), operation.keyEncoding(), field, keySizeBytesMax);
-            ExpiryPolicy lifetime = TtlParameters.of(
+            ExpiryPolicy ttl = TtlParameters.of(
                     Optional.ofNullable(operation.ttl()), Optional.ofNullable(operation.session()), field + ".%s");
             switch (operation.op()) {
-                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), lifetime));
+                case "put" -> mutations.add(new Mutation.Put(key, value(operation, field), ttl));
                 case "delete" -> {
                     if (operation.value() != null) {
-                        throw bad(field + ".value is not allowed: a delete has no value");
+                        throw badRequest(field + ".value is not allowed: a delete has no value");
                     }
-                    if (lifetime != null) {
-                        throw bad(field + " is a delete, and cannot have a TTL or a session");
+                    if (ttl != null) {
+                        throw badRequest(field + " is a delete, and cannot have a TTL or a session");
                     }
                     mutations.add(new Mutation.Delete(key));
                 }
-                default -> throw bad(field + ".op must be put or delete");
+                default -> throw badRequest(field + ".op must be put or delete");
             }
         }
         return mutations;
@@ -128,18 +132,18 @@ public final class BatchEndpoint {
 
     private static Bytes value(BatchOperation operation, String field) {
         if (operation.value() == null) {
-            throw bad(field + ".value is missing");
+            throw badRequest(field + ".value is missing");
         }
         return bytes(operation.value(), operation.encoding(), field + ".value");
     }
 
     static Bytes key(String text, String encoding, String field, int keySizeBytesMax) {
         if (text == null || text.isEmpty()) {
-            throw bad(field + ".key is missing");
+            throw badRequest(field + ".key is missing");
         }
         Bytes key = bytes(text, encoding, field + ".key");
         if (key.isEmpty()) {
-            throw bad(field + ".key is empty");
+            throw badRequest(field + ".key is empty");
         }
         KeySizeLimit.check(key, keySizeBytesMax);
         return key;
@@ -149,11 +153,11 @@ public final class BatchEndpoint {
         try {
             return TextEncoding.bytes(text, encoding);
         } catch (IllegalArgumentException e) {
-            throw bad(field + ": encoding " + e.getMessage());
+            throw badRequest(field + ": encoding " + e.getMessage());
         }
     }
 
-    private static ApiException bad(String message) {
+    private static ApiException badRequest(String message) {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
     }
 

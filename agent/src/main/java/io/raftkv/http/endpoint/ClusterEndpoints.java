@@ -24,38 +24,38 @@ public final class ClusterEndpoints {
     }
 
     void nodes(Exchange exchange) {
-        exchange.answerJson(200, cluster.nodes());
+        exchange.respondJson(200, cluster.nodes());
     }
 
     void leader(Exchange exchange) {
-        exchange.answerJson(200, cluster.leader());
+        exchange.respondJson(200, cluster.leader());
     }
 
     void hello(Exchange exchange) {
         PeerHello from = exchange.json(PeerHello.class);
-        required(from.nodeId(), "node_id");
-        exchange.answerJson(200, cluster.hello(from, exchange.isFromMember()));
+        requireField(from.nodeId(), "node_id");
+        exchange.respondJson(200, cluster.hello(from, exchange.isFromMember()));
     }
 
     void join(Exchange exchange) {
         JoinRequest request = exchange.json(JoinRequest.class);
-        required(request.nodeId(), "node_id");
-        required(request.addr(), "addr");
-        if (exchange.caller().kind() == CallerKind.TOLERATED && movesMember(request)) {
+        requireField(request.nodeId(), "node_id");
+        requireField(request.addr(), "addr");
+        if (exchange.caller().kind() == CallerKind.TOLERATED && changesMemberHost(request)) {
             throw new ApiException(
                     ErrorCode.UNAUTHENTICATED,
                     "changing a member's address to another host needs an administrator's credentials,"
                             + " even when auth.anonymous is admin. Remedy: raftkvctl login --host NODE");
         }
-        OptionalLong lease = LeaseEndpoints.named(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(
-                    cluster.join(request, exchange.isFromMember(), lease), joined -> exchange.answerJson(200, joined));
+        OptionalLong lease = LeaseEndpoints.leaseFromHeader(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(
+                    cluster.join(request, exchange.isFromMember(), lease), joined -> exchange.respondJson(200, joined));
         }
     }
 
     /** Clients that follow the list of members would take their credentials there. */
-    private boolean movesMember(JoinRequest request) {
+    private boolean changesMemberHost(JoinRequest request) {
         return hostOf(request.http())
                 .filter(host -> cluster.nodes().nodes().stream()
                         .anyMatch(member -> member.id().equals(request.nodeId())
@@ -68,26 +68,26 @@ public final class ClusterEndpoints {
     private static Optional<String> hostOf(String url) {
         try {
             return url == null ? Optional.empty() : Optional.ofNullable(new URI(url).getHost());
-        } catch (URISyntaxException refusedByTheLeader) {
+        } catch (URISyntaxException rejectedByLeader) {
             return Optional.empty();
         }
     }
 
     void remove(Exchange exchange) {
         RemoveRequest request = exchange.json(RemoveRequest.class);
-        required(request.nodeId(), "node_id");
-        OptionalLong lease = LeaseEndpoints.named(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(cluster.remove(request, lease), removed -> exchange.answerJson(200, removed));
+        requireField(request.nodeId(), "node_id");
+        OptionalLong lease = LeaseEndpoints.leaseFromHeader(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(cluster.remove(request, lease), removed -> exchange.respondJson(200, removed));
         }
     }
 
     void promote(Exchange exchange) {
         PromoteRequest request = exchange.json(PromoteRequest.class);
-        required(request.nodeId(), "node_id");
-        OptionalLong lease = LeaseEndpoints.named(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(cluster.promote(request, lease), promoted -> exchange.answerJson(200, promoted));
+        requireField(request.nodeId(), "node_id");
+        OptionalLong lease = LeaseEndpoints.leaseFromHeader(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(cluster.promote(request, lease), promoted -> exchange.respondJson(200, promoted));
         }
     }
 
@@ -95,13 +95,13 @@ public final class ClusterEndpoints {
         // The only body that may be omitted: then any voter may become leader.
         TransferRequest request =
                 exchange.body().length == 0 ? new TransferRequest(null) : exchange.json(TransferRequest.class);
-        OptionalLong lease = LeaseEndpoints.named(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(cluster.transfer(request, lease), moved -> exchange.answerJson(200, moved));
+        OptionalLong lease = LeaseEndpoints.leaseFromHeader(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(cluster.transfer(request, lease), moved -> exchange.respondJson(200, moved));
         }
     }
 
-    private static void required(String value, String field) {
+    private static void requireField(String value, String field) {
         if (value == null || value.isBlank()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "field '" + field + "' is missing");
         }

@@ -13,6 +13,6 @@ public final class ConfigEndpoint {
     }
 
     void get(Exchange exchange) {
-        exchange.answerJson(200, response);
+        exchange.respondJson(200, response);
     }
 }

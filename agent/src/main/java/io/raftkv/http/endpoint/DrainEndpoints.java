@@ -22,9 +22,9 @@ public final class DrainEndpoints {
     private final NodeService node;
     private final ClusterService cluster;
     private final InFlightRequests inFlight;
-    private final Queue<DrainWaiter> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<DrainWaiter> waiters = new ConcurrentLinkedQueue<>();
     private final DelayedPoll nextPoll;
-    private volatile ActiveDrain asked;
+    private volatile ActiveDrain activeDrain;
 
     public DrainEndpoints(
             NodeService node, ClusterService cluster, InFlightRequests inFlight, ScheduledExecutorService timer) {
@@ -46,65 +46,68 @@ public final class DrainEndpoints {
     private record ActiveDrain(long nanos, boolean closed) {}
 
     void drain(Exchange exchange) {
-        ask();
-        exchange.answerWhen(node.drain(), begun -> {
-            waiting.add(new DrainWaiter(exchange, closed()));
+        beginDrain();
+        exchange.respondWhen(node.drain(), begun -> {
+            waiters.add(new DrainWaiter(exchange, markClosed()));
             poll();
         });
     }
 
-    private synchronized void ask() {
-        if (asked == null) {
-            asked = new ActiveDrain(System.nanoTime(), false);
+    private synchronized void beginDrain() {
+        if (activeDrain == null) {
+            activeDrain = new ActiveDrain(System.nanoTime(), false);
         }
     }
 
     /** @return the time since which data requests are certainly refused */
-    private synchronized long closed() {
-        if (asked != null && !asked.closed()) {
-            asked = new ActiveDrain(System.nanoTime(), true);
+    private synchronized long markClosed() {
+        if (activeDrain != null && !activeDrain.closed()) {
+            activeDrain = new ActiveDrain(System.nanoTime(), true);
         }
-        return asked == null ? System.nanoTime() : asked.nanos(); // no longer asked: ended while it began
+        return activeDrain == null ? System.nanoTime() : activeDrain.nanos(); // no longer asked: ended while it began
     }
 
     /** How far a drain has got, for everybody who waits for it. */
     void state(Exchange exchange) {
-        ActiveDrain now = asked;
-        if (now == null) {
-            answer(exchange, DrainResponse.SERVING, 0);
+        ActiveDrain current = activeDrain;
+        if (current == null) {
+            respond(exchange, DrainResponse.SERVING, 0);
             return;
         }
-        int left = inFlight.dataRequestsBefore(now.nanos());
-        answer(exchange, now.closed() && left == 0 ? DrainResponse.DRAINED : DrainResponse.DRAINING, left);
+        int remaining = inFlight.dataRequestsBefore(current.nanos());
+        respond(
+                exchange,
+                current.closed() && remaining == 0 ? DrainResponse.DRAINED : DrainResponse.DRAINING,
+                remaining);
     }
 
     void undrain(Exchange exchange) {
         node.undrain();
         synchronized (this) {
-            asked = null;
+            activeDrain = null;
         }
-        answer(exchange, DrainResponse.SERVING, 0);
+        respond(exchange, DrainResponse.SERVING, 0);
     }
 
     /** Answers callers that have waited long enough. */
     private void poll() {
-        waiting.removeIf(one -> {
-            int left = inFlight.dataRequestsBefore(one.closedNanos());
-            boolean timeIsOver = System.nanoTime() - one.exchange().startNanos() > WAIT_MAX.toNanos();
-            if (left > 0 && !timeIsOver) {
+        waiters.removeIf(waiter -> {
+            int remaining = inFlight.dataRequestsBefore(waiter.closedNanos());
+            boolean timedOut = System.nanoTime() - waiter.exchange().startNanos() > WAIT_MAX.toNanos();
+            if (remaining > 0 && !timedOut) {
                 return false;
             }
-            answer(one.exchange(), left == 0 ? DrainResponse.DRAINED : DrainResponse.DRAINING, left);
+            respond(waiter.exchange(), remaining == 0 ? DrainResponse.DRAINED : DrainResponse.DRAINING, remaining);
             return true;
         });
-        if (!waiting.isEmpty()) {
-            nextPoll.ask();
+        if (!waiters.isEmpty()) {
+            nextPoll.schedule();
         }
     }
 
-    private void answer(Exchange exchange, String status, int left) {
+    private void respond(Exchange exchange, String status, int remaining) {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exchange.startNanos());
-        exchange.answerJson(
-                200, new DrainResponse(node.nodeId(), status, cluster.leader().leader(), left, millis));
+        exchange.respondJson(
+                200, new DrainResponse(node.nodeId(), status, cluster.leader().leader(), remaining, millis));
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * that hangs in its own health check is degraded, and the caller learns this within two seconds.
  */
 public final class HealthCheckRunner implements AutoCloseable {
-    static final long PATIENCE_MILLIS = 1500;
+    static final long TIMEOUT_MILLIS = 1500;
 
     private final Supplier<HealthResponse> check;
     private final String stuckStatus;
@@ -30,11 +30,11 @@ public final class HealthCheckRunner implements AutoCloseable {
         // The queue never has more than one check, because a check is only handed over when the previous one has
         // finished.
         this.thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), DaemonThreads.named("http-" + name));
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), DaemonThreads.factory("http-" + name));
     }
 
     /** Callers that arrive during a check share its result, so a check that hangs is started only once. */
-    synchronized CompletableFuture<HealthResponse> ask() {
+    synchronized CompletableFuture<HealthResponse> checkAsync() {
         if (running.isDone()) {
             CompletableFuture<HealthResponse> next = new CompletableFuture<>();
             thread.execute(() -> run(next));
@@ -42,8 +42,8 @@ public final class HealthCheckRunner implements AutoCloseable {
         }
         return running.copy()
                 .completeOnTimeout(
-                        failed("did not finish within " + PATIENCE_MILLIS + " ms"),
-                        PATIENCE_MILLIS,
+                        failureResponse("did not finish within " + TIMEOUT_MILLIS + " ms"),
+                        TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS);
     }
 
@@ -51,12 +51,12 @@ public final class HealthCheckRunner implements AutoCloseable {
         try {
             result.complete(check.get());
         } catch (RuntimeException e) {
-            result.complete(failed("failed: " + e));
+            result.complete(failureResponse("failed: " + e));
         }
     }
 
-    private HealthResponse failed(String how) {
-        HealthProblem problem = new HealthProblem(HealthProblem.NO_CHECK, "the node's health check " + how);
+    private HealthResponse failureResponse(String reason) {
+        HealthProblem problem = new HealthProblem(HealthProblem.NO_CHECK, "the node's health check " + reason);
         return HealthResponse.of(stuckStatus, null, List.of(problem), null);
     }
 

@@ -13,28 +13,29 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code GET /admin/history}: what this node remembers of itself. */
 public record HistoryEndpoint(HistoryRecorder chronicle) {
-    private static final Duration UNASKED = Duration.ofDays(1);
+    private static final Duration DEFAULT_RANGE = Duration.ofDays(1);
 
-    void tell(Exchange exchange) {
-        QueryParameters asked = exchange.parameters();
-        HistoryResolution step = asked.text("step").map(HistoryEndpoint::step).orElse(HistoryResolution.MINUTE);
-        Instant since = asked.time("since", Instant.now().minus(UNASKED));
-        CompletableFuture<HistoryResponse> told = chronicle
-                .tell(step, since, asked.time("until", Instant.MAX))
+    void serve(Exchange exchange) {
+        QueryParameters query = exchange.parameters();
+        HistoryResolution historyResolution =
+                query.text("step").map(HistoryEndpoint::step).orElse(HistoryResolution.MINUTE);
+        Instant since = query.time("since", Instant.now().minus(DEFAULT_RANGE));
+        CompletableFuture<HistoryResponse> result = chronicle
+                .query(historyResolution, since, query.time("until", Instant.MAX))
                 .orElseThrow(
                         () -> new ApiException(ErrorCode.OVERLOADED, "too many requests are waiting for the history"))
                 .exceptionally(failure -> {
                     throw new ApiException(ErrorCode.INTERNAL, "node history is unavailable: " + failure.getMessage());
                 });
-        exchange.answerWhen(told, history -> exchange.answerJson(200, history));
+        exchange.respondWhen(result, history -> exchange.respondJson(200, history));
     }
 
     private static HistoryResolution step(String text) {
-        for (HistoryResolution step : HistoryResolution.values()) {
-            if (step.toString().equalsIgnoreCase(text)) {
-                return step;
+        for (HistoryResolution historyResolution : HistoryResolution.values()) {
+            if (historyResolution.toString().equalsIgnoreCase(text)) {
+                return historyResolution;
             }
         }
-        throw QueryParameters.bad("query parameter 'step' must be minute or hour");
+        throw QueryParameters.badRequest("query parameter 'step' must be minute or hour");
     }
 }

@@ -29,29 +29,30 @@ public final class InstrumentedKvService implements KvService {
     private final KvService kv;
     private final StorageMetrics storage;
     private final RaftMetrics raft;
-    private final UsageCounters tally;
+    private final UsageCounters usage;
     private final SlowOperationLog slow;
 
     public InstrumentedKvService(
-            KvService kv, StorageMetrics storage, RaftMetrics raft, UsageCounters tally, SlowOperationLog slow) {
+            KvService kv, StorageMetrics storage, RaftMetrics raft, UsageCounters usage, SlowOperationLog slow) {
         this.kv = kv;
         this.storage = storage;
         this.raft = raft;
-        this.tally = tally;
+        this.usage = usage;
         this.slow = slow;
     }
 
     @Override
     public CompletableFuture<Optional<StoredValue>> get(Bytes key, ReadConsistency consistency, RequestTrace trace) {
         long start = System.nanoTime();
-        return kv.get(key, consistency, trace).whenComplete((found, failure) -> {
-            done(StorageOperation.GET, failure != null ? StorageOutcome.ERROR : outcome(found, trace), start);
+        return kv.get(key, consistency, trace).whenComplete((stored, failure) -> {
+            recordOperation(
+                    StorageOperation.GET, failure != null ? StorageOutcome.ERROR : outcome(stored, trace), start);
             record(trace);
         });
     }
 
-    private static StorageOutcome outcome(Optional<StoredValue> found, RequestTrace trace) {
-        if (found.isEmpty()) {
+    private static StorageOutcome outcome(Optional<StoredValue> stored, RequestTrace trace) {
+        if (stored.isEmpty()) {
             return StorageOutcome.NOT_FOUND;
         }
         return trace.isCacheHit() ? StorageOutcome.CACHE_HIT : StorageOutcome.CACHE_MISS;
@@ -73,9 +74,9 @@ public final class InstrumentedKvService implements KvService {
             if (failure == null) {
                 raft.committed();
                 if (outcome instanceof CommandResult.Written written) {
-                    count(mutations, written);
+                    countMutations(mutations, written);
                 }
-                done(operation, outcome(operation, outcome), start);
+                recordOperation(operation, outcome(operation, outcome), start);
                 record(trace);
                 return;
             }
@@ -83,7 +84,7 @@ public final class InstrumentedKvService implements KvService {
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             raft.failed(reason(cause));
             if (!(cause instanceof NotLeaderException)) {
-                done(operation, StorageOutcome.ERROR, start);
+                recordOperation(operation, StorageOutcome.ERROR, start);
             }
         });
     }
@@ -92,16 +93,16 @@ public final class InstrumentedKvService implements KvService {
     public CompletableFuture<ListPage> list(ListQuery query, ReadConsistency consistency) {
         long start = System.nanoTime();
         return kv.list(query, consistency)
-                .whenComplete((page, failure) -> done(
+                .whenComplete((page, failure) -> recordOperation(
                         StorageOperation.LIST, failure == null ? StorageOutcome.SUCCESS : StorageOutcome.ERROR, start));
     }
 
-    private void count(List<Mutation> mutations, CommandResult.Written written) {
+    private void countMutations(List<Mutation> mutations, CommandResult.Written written) {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i) instanceof Mutation.Put) {
-                tally.puts().increment();
+                usage.puts().increment();
             } else if (written.mutations().get(i).existed()) {
-                tally.deletes().increment();
+                usage.deletes().increment();
             }
         }
     }
@@ -128,10 +129,10 @@ public final class InstrumentedKvService implements KvService {
     }
 
     private static ProposalFailure reason(Throwable cause) {
-        if (!(cause instanceof ApiException known)) {
+        if (!(cause instanceof ApiException apiException)) {
             return ProposalFailure.OTHER;
         }
-        return switch (known.code()) {
+        return switch (apiException.code()) {
             case NO_LEADER -> ProposalFailure.NOT_LEADER;
             case OUTCOME_UNKNOWN -> ProposalFailure.TIMEOUT;
             case OVERLOADED -> ProposalFailure.QUEUE_FULL;
@@ -139,20 +140,20 @@ public final class InstrumentedKvService implements KvService {
         };
     }
 
-    private void done(StorageOperation operation, StorageOutcome outcome, long startNanos) {
+    private void recordOperation(StorageOperation operation, StorageOutcome outcome, long startNanos) {
         long nanos = System.nanoTime() - startNanos;
-        storage.done(operation, outcome, nanos);
+        storage.record(operation, outcome, nanos);
         if (slow.isSlow(nanos)) {
             storage.slow(operation);
         }
     }
 
     private void record(RequestTrace trace) {
-        trace.forEach((part, nanos) -> {
-            switch (part) {
-                case QUORUM -> raft.commitTook(nanos);
-                case APPLY -> raft.applyTook(nanos);
-                case READ_INDEX -> raft.readIndexTook(nanos);
+        trace.forEach((requestPhase, nanos) -> {
+            switch (requestPhase) {
+                case QUORUM -> raft.recordCommitLatency(nanos);
+                case APPLY -> raft.recordApplyLatency(nanos);
+                case READ_INDEX -> raft.recordReadIndexLatency(nanos);
                 default -> {
                     // The other parts have histograms where they happen, one observation per group commit.
                 }

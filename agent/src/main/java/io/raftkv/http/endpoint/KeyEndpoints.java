@@ -33,14 +33,14 @@ public final class KeyEndpoints {
     static final int ATTEMPTS_MAX = 8;
 
     private final AuthorizingKvService kv;
-    private final WatchWriteScheduler turns;
-    private final LockWaitQueue waitingPuts;
+    private final WatchWriteScheduler writeScheduler;
+    private final LockWaitQueue lockWaitQueue;
     private final int keySizeBytesMax;
 
-    public KeyEndpoints(AuthorizingKvService kv, WatchWriteScheduler turns, int keySizeBytesMax) {
+    public KeyEndpoints(AuthorizingKvService kv, WatchWriteScheduler writeScheduler, int keySizeBytesMax) {
         this.kv = kv;
-        this.turns = turns;
-        this.waitingPuts = new LockWaitQueue(kv, turns);
+        this.writeScheduler = writeScheduler;
+        this.lockWaitQueue = new LockWaitQueue(kv, writeScheduler);
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
@@ -49,47 +49,49 @@ public final class KeyEndpoints {
         ReadConsistency consistency = consistency(exchange);
         Preconditions preconditions = Preconditions.of(exchange.request().getHeaders());
         HttpField type = contentType(exchange);
-        Optional<Duration> patience = exchange.parameters().patience();
-        Consumer<Optional<StoredValue>> answer = found -> answer(exchange, preconditions, type, found);
-        if (patience.isEmpty()) {
-            exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), answer);
+        Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
+        Consumer<Optional<StoredValue>> respond = stored -> respond(exchange, preconditions, type, stored);
+        if (waitTimeout.isEmpty()) {
+            exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), respond);
         } else if (consistency == ReadConsistency.STALE) {
-            throw QueryParameters.bad("query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
-                    + " node would report that nothing has changed");
+            throw QueryParameters.badRequest(
+                    "query parameter 'wait' cannot be combined with consistency=stale: a partitioned"
+                            + " node would report that nothing has changed");
         } else {
-            new KeyLongPoll(exchange, kv, turns, key, preconditions::isNothingNew, answer).begin(patience.get());
+            new KeyLongPoll(exchange, kv, writeScheduler, key, preconditions::isUnchanged, respond)
+                    .begin(waitTimeout.get());
         }
     }
 
-    private void answer(Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> found) {
-        long revision = found.map(StoredValue::revision).orElse(0L);
+    private void respond(Exchange exchange, Preconditions preconditions, HttpField type, Optional<StoredValue> stored) {
+        long revision = stored.map(StoredValue::revision).orElse(0L);
         if (!preconditions.ifMatchHolds(revision)) {
             conditionFailed(exchange, revision);
-        } else if (found.isEmpty()) {
+        } else if (stored.isEmpty()) {
             exchange.error(ErrorCode.KEY_NOT_FOUND, "no such key", null);
         } else {
-            if (found.get().end() != null) {
-                exchange.responseHeader(header(found.get().end()));
+            if (stored.get().end() != null) {
+                exchange.responseHeader(expiryHeader(stored.get().end()));
             }
             if (preconditions.ifNoneMatchHolds(revision)) {
-                exchange.answer(200, type, found.get().value().unsafeArray(), ApiHeaders.etag(revision));
+                exchange.respond(200, type, stored.get().value().unsafeArray(), ApiHeaders.etag(revision));
             } else {
-                exchange.answer(304, null, Exchange.EMPTY, ApiHeaders.etag(revision));
+                exchange.respond(304, null, Exchange.EMPTY, ApiHeaders.etag(revision));
             }
         }
     }
 
-    private HttpField header(KeyExpiry end) {
-        return end.kind() == ExpiryKind.SESSION
-                ? new HttpField(SessionApi.SESSION, Long.toString(end.number()))
-                : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(end.number()) + 999) / 1000));
+    private HttpField expiryHeader(KeyExpiry expiry) {
+        return expiry.kind() == ExpiryKind.SESSION
+                ? new HttpField(SessionApi.SESSION, Long.toString(expiry.number()))
+                : new HttpField(SessionApi.EXPIRES_IN, Long.toString((kv.millisUntil(expiry.number()) + 999) / 1000));
     }
 
     /** No type that a browser would run or show as a page can be asked for. */
     private static HttpField contentType(Exchange exchange) {
         Optional<String> type = exchange.parameters().text("type");
         if (type.isPresent() && !type.get().equals("json")) {
-            throw QueryParameters.bad("query parameter 'type' must be json");
+            throw QueryParameters.badRequest("query parameter 'type' must be json");
         }
         return type.isPresent() ? Exchange.JSON : Exchange.BINARY;
     }
@@ -106,21 +108,21 @@ public final class KeyEndpoints {
                 exchange,
                 key,
                 put,
-                written -> exchange.answer(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
-        Optional<Duration> patience = exchange.parameters().patience();
+                written -> exchange.respond(201, null, Exchange.EMPTY, ApiHeaders.etag(written.revision())));
+        Optional<Duration> waitTimeout = exchange.parameters().waitTimeout();
         // One that waits already comes here again if this node was elected while it was on its way to the leader.
-        if (patience.isEmpty() || exchange.isWaiting()) {
+        if (waitTimeout.isEmpty() || exchange.isWaiting()) {
             write.run();
             return;
         }
         List<Condition> absent = List.of(new Condition.RevisionIs(key, 0));
         if (!Preconditions.of(exchange.request().getHeaders()).asConditions(key).equals(Optional.of(absent))) {
-            throw QueryParameters.bad(
+            throw QueryParameters.badRequest(
                     "query parameter 'wait' needs the header If-None-Match: * and no other condition: a PUT can"
                             + " wait only until its key is deleted");
         }
         kv.requireWritable(exchange.caller(), absent, List.of(put));
-        waitingPuts.add(exchange, key, patience.get(), write);
+        lockWaitQueue.add(exchange, key, waitTimeout.get(), write);
     }
 
     /** Of these, the value would be the wrapping. A plain form stays: {@code curl --data} says that it sends one. */
@@ -143,7 +145,7 @@ public final class KeyEndpoints {
 
     void delete(Exchange exchange) {
         Bytes key = key(exchange);
-        write(exchange, key, new Mutation.Delete(key), written -> exchange.answer(204, null, Exchange.EMPTY));
+        write(exchange, key, new Mutation.Delete(key), written -> exchange.respond(204, null, Exchange.EMPTY));
     }
 
     private void write(Exchange exchange, Bytes key, Mutation mutation, Consumer<MutationResult> onWritten) {
@@ -151,10 +153,10 @@ public final class KeyEndpoints {
         Optional<List<Condition>> conditions = preconditions.asConditions(key);
         List<Mutation> mutations = List.of(mutation);
         if (conditions.isPresent()) {
-            if (!exchange.handOver()) {
+            if (!exchange.tryMarkSubmitted()) {
                 return;
             }
-            exchange.answerWhen(kv.write(exchange.caller(), conditions.get(), mutations, exchange.trace()), result -> {
+            exchange.respondWhen(kv.write(exchange.caller(), conditions.get(), mutations, exchange.trace()), result -> {
                 if (result instanceof CommandResult.ConditionFailed failed) {
                     conditionFailed(exchange, failed.actualRevision());
                 } else {
@@ -163,11 +165,11 @@ public final class KeyEndpoints {
             });
             return;
         }
-        exchange.answerWhen(
+        exchange.respondWhen(
                 kv.get(exchange.caller(), key, ReadConsistency.LINEARIZABLE, exchange.trace()),
-                found -> writeAt(
+                stored -> writeAt(
                         new ConditionalWrite(exchange, key, mutations, preconditions, onWritten),
-                        found.map(StoredValue::revision).orElse(0L),
+                        stored.map(StoredValue::revision).orElse(0L),
                         1));
     }
 
@@ -183,10 +185,10 @@ public final class KeyEndpoints {
                     ErrorCode.OVERLOADED, "the key is changing too fast to check this condition; try again", null);
             return;
         }
-        if (!exchange.handOver()) {
+        if (!exchange.tryMarkSubmitted()) {
             return;
         }
-        exchange.answerWhen(
+        exchange.respondWhen(
                 kv.write(
                         exchange.caller(),
                         List.of(new Condition.RevisionIs(write.key(), revision)),
@@ -194,7 +196,7 @@ public final class KeyEndpoints {
                         exchange.trace()),
                 result -> {
                     if (result instanceof CommandResult.ConditionFailed failed) {
-                        exchange.takeBack();
+                        exchange.unmarkSubmitted();
                         writeAt(write, failed.actualRevision(), attempt + 1);
                     } else {
                         write.onWritten().accept(written(result));
@@ -214,7 +216,7 @@ public final class KeyEndpoints {
     }
 
     private static void conditionFailed(Exchange exchange, long revision) {
-        if (exchange.goesOnWaiting()) {
+        if (exchange.continueWaiting()) {
             return;
         }
         exchange.error(
@@ -226,14 +228,14 @@ public final class KeyEndpoints {
     }
 
     static ReadConsistency consistency(Exchange exchange) {
-        Optional<String> wanted = exchange.parameters().text("consistency");
-        if (wanted.isEmpty() || wanted.get().equals("linearizable")) {
+        Optional<String> requested = exchange.parameters().text("consistency");
+        if (requested.isEmpty() || requested.get().equals("linearizable")) {
             return ReadConsistency.LINEARIZABLE;
         }
-        if (wanted.get().equals("stale")) {
+        if (requested.get().equals("stale")) {
             return ReadConsistency.STALE;
         }
-        throw QueryParameters.bad("query parameter 'consistency' must be linearizable or stale");
+        throw QueryParameters.badRequest("query parameter 'consistency' must be linearizable or stale");
     }
 
     private Bytes key(Exchange exchange) {
@@ -261,11 +263,12 @@ public final class KeyEndpoints {
             return ifMatch.isEmpty() && ifNoneMatch.isEmpty() ? NONE : new Preconditions(ifMatch, ifNoneMatch);
         }
 
-        private static Optional<EntityTags> tags(HttpFields headers, HttpHeader header) {
-            if (!headers.contains(header)) {
+        private static Optional<EntityTags> tags(HttpFields headers, HttpHeader expiryHeader) {
+            if (!headers.contains(expiryHeader)) {
                 return Optional.empty();
             }
-            return Optional.of(EntityTags.parse(header.asString(), String.join(",", headers.getValuesList(header))));
+            return Optional.of(
+                    EntityTags.parse(expiryHeader.asString(), String.join(",", headers.getValuesList(expiryHeader))));
         }
 
         boolean isNone() {
@@ -278,7 +281,7 @@ public final class KeyEndpoints {
         }
 
         /** Whether a read would say what its client knows: 304, or 404 to one that names no revision. */
-        boolean isNothingNew(long revision) {
+        boolean isUnchanged(long revision) {
             return ifMatchHolds(revision) && (revision == 0 ? ifNoneMatch.isEmpty() : !ifNoneMatchHolds(revision));
         }
 
@@ -343,7 +346,7 @@ public final class KeyEndpoints {
         }
 
         /** @throws ApiException BAD_REQUEST for what is no list of entity tags */
-        static EntityTags parse(String header, String value) {
+        static EntityTags parse(String expiryHeader, String value) {
             String text = value.trim();
             if (text.equals("*")) {
                 return ANY;
@@ -361,13 +364,13 @@ public final class KeyEndpoints {
                 int close = open < text.length() && text.charAt(open) == '"' ? text.indexOf('"', open + 1) : -1;
                 boolean quotedStar = close == open + 2 && text.charAt(open + 1) == '*';
                 if (close < 0 || quotedStar || tags.size() == TAGS_MAX || !endsAt(text, close + 1)) {
-                    throw malformed(header);
+                    throw malformed(expiryHeader);
                 }
                 tags.add(new Tag(weak, revision(text, open + 1, close)));
                 i = close + 1;
             }
             if (tags.isEmpty()) {
-                throw malformed(header);
+                throw malformed(expiryHeader);
             }
             return new EntityTags(false, tags);
         }
@@ -380,28 +383,28 @@ public final class KeyEndpoints {
             return i == text.length() || text.charAt(i) == ',';
         }
 
-        private static long revision(String text, int start, int end) {
+        private static long revision(String text, int start, int expiry) {
             // No sign and no leading zero, so each revision has exactly one tag.
-            if (end - start < 1 || end - start > 19 || text.charAt(start) == '0') {
+            if (expiry - start < 1 || expiry - start > 19 || text.charAt(start) == '0') {
                 return 0;
             }
-            for (int i = start; i < end; i++) {
+            for (int i = start; i < expiry; i++) {
                 if (text.charAt(i) < '0' || text.charAt(i) > '9') {
                     return 0;
                 }
             }
             try {
-                return Long.parseLong(text, start, end, 10);
+                return Long.parseLong(text, start, expiry, 10);
             } catch (NumberFormatException e) {
                 return 0;
             }
         }
 
-        private static ApiException malformed(String header) {
+        private static ApiException malformed(String expiryHeader) {
             return new ApiException(
                     ErrorCode.BAD_REQUEST,
-                    "header " + header + " must be * without quotes, or a list of quoted entity tags: " + header
-                            + ": \"12\"");
+                    "header " + expiryHeader + " must be * without quotes, or a list of quoted entity tags: "
+                            + expiryHeader + ": \"12\"");
         }
     }
 }

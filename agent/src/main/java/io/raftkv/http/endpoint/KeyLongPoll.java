@@ -22,105 +22,108 @@ import java.util.function.LongPredicate;
 /** {@code GET /keys/{key}?wait=}: reads the key, and while that tells nothing new, watches it and reads again. */
 final class KeyLongPoll implements WatchSink {
     /** That something happened is all that is needed. */
-    private static final WatchEncoder WORDLESS = new WatchEncoder() {
+    private static final WatchEncoder EMPTY_FORMAT = new WatchEncoder() {
         @Override
-        public byte[] encode(WatchResponse news, boolean values) {
+        public byte[] encode(WatchResponse watchResponse, boolean values) {
             return Exchange.EMPTY;
         }
 
         @Override
-        public boolean isDivisible() {
+        public boolean isSplittable() {
             return true;
         }
     };
 
     private final Exchange exchange;
     private final AuthorizingKvService kv;
-    private final WatchWriteScheduler turns;
+    private final WatchWriteScheduler writeScheduler;
     private final Bytes key;
-    private final LongPredicate isNothingNew;
-    private final Consumer<Optional<StoredValue>> answer;
+    private final LongPredicate isUnchanged;
+    private final Consumer<Optional<StoredValue>> responder;
 
     // Both under the lock of this object.
-    private long untilNanos;
-    private WatchSubscription watching;
+    private long deadlineNanos;
+    private WatchSubscription activeWatch;
 
-    /** @param isNothingNew of the key's revision, which is 0 while it is absent */
+    /** @param isUnchanged of the key's revision, which is 0 while it is absent */
     KeyLongPoll(
             Exchange exchange,
             AuthorizingKvService kv,
-            WatchWriteScheduler turns,
+            WatchWriteScheduler writeScheduler,
             Bytes key,
-            LongPredicate isNothingNew,
-            Consumer<Optional<StoredValue>> answer) {
+            LongPredicate isUnchanged,
+            Consumer<Optional<StoredValue>> responder) {
         this.exchange = exchange;
         this.kv = kv;
-        this.turns = turns;
+        this.writeScheduler = writeScheduler;
         this.key = key;
-        this.isNothingNew = isNothingNew;
-        this.answer = answer;
+        this.isUnchanged = isUnchanged;
+        this.responder = responder;
     }
 
     /** One delivery without words: at the first change after this revision, or when the time is over. */
     static WatchRequest untilChange(KeyRange range, long after, long nanos) {
         return new WatchRequest(
-                new WatchSpec(range, false, WORDLESS), Optional.of(after), false, Optional.of(Duration.ofNanos(nanos)));
+                new WatchSpec(range, false, EMPTY_FORMAT),
+                Optional.of(after),
+                false,
+                Optional.of(Duration.ofNanos(nanos)));
     }
 
-    void begin(Duration patience) {
+    void begin(Duration timeout) {
         synchronized (this) {
-            untilNanos = exchange.startNanos() + patience.toNanos();
+            deadlineNanos = exchange.startNanos() + timeout.toNanos();
         }
-        exchange.onImpatience(this::hurry);
+        exchange.onClientInput(this::expireNow);
         read(ReadConsistency.LINEARIZABLE);
     }
 
-    private synchronized void hurry() {
-        untilNanos = System.nanoTime();
-        if (watching != null) {
-            watching.hurry();
+    private synchronized void expireNow() {
+        deadlineNanos = System.nanoTime();
+        if (activeWatch != null) {
+            activeWatch.requestBookmark();
         }
     }
 
     private void read(ReadConsistency consistency) {
         // Taken before the read: a change in between then costs one more read, but is not missed.
-        long seen = kv.watchedRevision();
-        exchange.answerWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), found -> {
-            if (!isNothingNew.test(found.map(StoredValue::revision).orElse(0L)) || !watchAfter(seen)) {
-                answer.accept(found);
+        long startRevision = kv.watchedRevision();
+        exchange.respondWhen(kv.get(exchange.caller(), key, consistency, exchange.trace()), stored -> {
+            if (!isUnchanged.test(stored.map(StoredValue::revision).orElse(0L)) || !watchAfter(startRevision)) {
+                responder.accept(stored);
             }
         });
     }
 
     /** @return false if the time is over */
     private synchronized boolean watchAfter(long revision) {
-        long leftNanos = untilNanos - System.nanoTime();
-        if (leftNanos > 0) {
-            watching = kv.watch(exchange.caller(), untilChange(KeyRange.only(key), revision, leftNanos), this);
+        long remainingNanos = deadlineNanos - System.nanoTime();
+        if (remainingNanos > 0) {
+            activeWatch = kv.watch(exchange.caller(), untilChange(KeyRange.only(key), revision, remainingNanos), this);
         }
-        return leftNanos > 0;
+        return remainingNanos > 0;
     }
 
     @Override
-    public boolean isAllowed() {
-        return exchange.isStillAllowed();
+    public boolean isAuthorized() {
+        return exchange.isStillAuthorized();
     }
 
     /** What this node has is recent enough: it has just applied the change, or a round has proven the silence. */
     @Override
     public void send(WatchDelivery delivery, WatchSubscription subscription) {
         subscription.close();
-        turns.execute(exchange, () -> read(ReadConsistency.STALE));
+        writeScheduler.execute(exchange, () -> read(ReadConsistency.STALE));
     }
 
     @Override
-    public void end(WatchTermination ending, WatchSubscription subscription) {
+    public void end(WatchTermination watchTermination, WatchSubscription subscription) {
         subscription.close();
-        turns.execute(exchange, () -> {
-            if (ending.code() == ErrorCode.COMPACTED) {
+        writeScheduler.execute(exchange, () -> {
+            if (watchTermination.code() == ErrorCode.COMPACTED) {
                 read(ReadConsistency.STALE);
             } else {
-                exchange.error(ending.code(), ending.message(), null);
+                exchange.error(watchTermination.code(), watchTermination.message(), null);
             }
         });
     }

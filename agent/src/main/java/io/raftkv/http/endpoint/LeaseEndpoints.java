@@ -18,38 +18,38 @@ public final class LeaseEndpoints {
     }
 
     void current(Exchange exchange) {
-        exchange.answerJson(200, leases.current());
+        exchange.respondJson(200, leases.current());
     }
 
     void acquire(Exchange exchange) {
         LeaseRequest request = exchange.json(LeaseRequest.class);
-        if (exchange.handOver()) {
-            exchange.answerWhen(leases.acquire(request), given -> exchange.answerJson(200, given));
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(leases.acquire(request), acquired -> exchange.respondJson(200, acquired));
         }
     }
 
     void renew(Exchange exchange) {
-        long lease = required(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(leases.renew(lease), renewed -> exchange.answerJson(200, renewed));
+        long lease = requireLease(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(leases.renew(lease), renewed -> exchange.respondJson(200, renewed));
         }
     }
 
     void release(Exchange exchange) {
-        long lease = required(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(leases.release(lease), released -> exchange.answerJson(200, released));
+        long lease = requireLease(exchange);
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(leases.release(lease), released -> exchange.respondJson(200, released));
         }
     }
 
-    private static long required(Exchange exchange) {
-        return named(exchange)
+    private static long requireLease(Exchange exchange) {
+        return leaseFromHeader(exchange)
                 .orElseThrow(
                         () -> new ApiException(ErrorCode.BAD_REQUEST, "header " + ApiHeaders.LEASE + " is missing"));
     }
 
     /** The lease that a request names, empty when it names none. */
-    static OptionalLong named(Exchange exchange) {
+    static OptionalLong leaseFromHeader(Exchange exchange) {
         String text = exchange.request().getHeaders().get(ApiHeaders.LEASE);
         if (text == null) {
             return OptionalLong.empty();

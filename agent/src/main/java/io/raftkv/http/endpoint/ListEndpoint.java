@@ -43,12 +43,12 @@ public final class ListEndpoint {
         KeyRange range = range(parameters, reverse);
         ReadConsistency consistency = KeyEndpoints.consistency(exchange);
         if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
-            exchange.answer(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
+            exchange.respond(200, Exchange.JSON, page(new ListPage(List.of(), false, 0), reverse, values));
             return;
         }
-        exchange.answerWhen(
+        exchange.respondWhen(
                 kv.list(exchange.caller(), new ListQuery(range, reverse, limit, values, PAGE_BYTES_MAX), consistency),
-                page -> exchange.answer(200, Exchange.JSON, page(page, reverse, values)));
+                page -> exchange.respond(200, Exchange.JSON, page(page, reverse, values)));
     }
 
     /** What {@code prefix}, {@code start} and {@code end} select together. */
@@ -69,10 +69,10 @@ public final class ListEndpoint {
         try {
             from = Cursor.decode(cursor.get());
         } catch (IllegalArgumentException e) {
-            throw QueryParameters.bad("query parameter 'cursor' is not one that this route returned");
+            throw QueryParameters.badRequest("query parameter 'cursor' is not one that this route returned");
         }
         if (from.reverse() != reverse) {
-            throw QueryParameters.bad("query parameter 'cursor' belongs to a listing in the other direction");
+            throw QueryParameters.badRequest("query parameter 'cursor' belongs to a listing in the other direction");
         }
         return range.intersect(
                 reverse
@@ -96,7 +96,7 @@ public final class ListEndpoint {
                 ListItem item = items.get(written);
                 if (values) {
                     writeItem(json, item, kv);
-                } else if (!writeName(json, item.key())) {
+                } else if (!writeKey(json, item.key())) {
                     percentEncoded.add(written);
                 }
                 written++;
@@ -128,7 +128,7 @@ public final class ListEndpoint {
     }
 
     /** @return whether the key is text; other keys are percent-encoded */
-    private static boolean writeName(JsonGenerator json, Bytes key) throws IOException {
+    private static boolean writeKey(JsonGenerator json, Bytes key) throws IOException {
         Optional<String> text = TextEncoding.text(key);
         json.writeString(text.isPresent() ? text.get() : PercentEncoding.encode(key));
         return text.isPresent();

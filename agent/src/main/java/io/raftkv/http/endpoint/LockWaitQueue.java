@@ -30,62 +30,62 @@ import org.eclipse.jetty.http.HttpHeader;
  * <p>The log knows nothing of these lines: a waiter that died would hold up all others there. So nodes compete with each other.
  */
 final class LockWaitQueue {
-    private static final int KEPT_PLACES_MAX = 1024;
+    private static final int SAVED_POSITIONS_MAX = 1024;
     private static final Comparator<Waiter> ORDER =
-            Comparator.<Waiter>comparingLong(waiter -> waiter.place).thenComparingLong(waiter -> waiter.arrival);
+            Comparator.<Waiter>comparingLong(waiter -> waiter.position).thenComparingLong(waiter -> waiter.arrival);
 
     private final AuthorizingKvService kv;
-    private final WatchWriteScheduler turns;
+    private final WatchWriteScheduler writeScheduler;
     /** {@code watch.max_streams} bounds all of them together. */
-    private final Map<Bytes, Set<Waiter>> lines = new HashMap<>();
+    private final Map<Bytes, Set<Waiter>> queues = new HashMap<>();
     /** The places of the latest requests that timed out. Clients repeat short waits, because proxies cut off long ones. */
-    private final Map<Contender, Long> keptPlaces = new LinkedHashMap<>();
+    private final Map<Contender, Long> savedPositions = new LinkedHashMap<>();
 
     private long arrivals;
 
     private record Contender(Bytes key, long session) {}
 
-    LockWaitQueue(AuthorizingKvService kv, WatchWriteScheduler turns) {
+    LockWaitQueue(AuthorizingKvService kv, WatchWriteScheduler writeScheduler) {
         this.kv = kv;
-        this.turns = turns;
+        this.writeScheduler = writeScheduler;
     }
 
     /** @param write tries it once, as a request without {@code wait} would */
-    void add(Exchange exchange, Bytes key, Duration patience, Runnable write) {
-        Waiter waiter = new Waiter(exchange, key, patience, write, kv.watchedRevision());
-        exchange.waitsAs(waiter);
+    void add(Exchange exchange, Bytes key, Duration timeout, Runnable write) {
+        Waiter waiter = new Waiter(exchange, key, timeout, write, kv.watchedRevision());
+        exchange.setWaitingWrite(waiter);
         synchronized (this) {
             waiter.arrival = arrivals++;
-            waiter.place = waiter.contender.map(keptPlaces::remove).orElse(waiter.arrival);
-            lines.computeIfAbsent(key, first -> new TreeSet<>(ORDER)).add(waiter);
+            waiter.position = waiter.contender.map(savedPositions::remove).orElse(waiter.arrival);
+            queues.computeIfAbsent(key, first -> new TreeSet<>(ORDER)).add(waiter);
         }
-        exchange.onImpatience(() -> waiter.then(() -> waiter.impatient = true));
-        waiter.then(() -> {});
+        exchange.onClientInput(() -> waiter.handleEvent(() -> waiter.abandoned = true));
+        waiter.handleEvent(() -> {});
     }
 
     private synchronized boolean isFirst(Waiter waiter) {
-        Set<Waiter> line = lines.get(waiter.key);
-        return line != null && line.iterator().next() == waiter;
+        Set<Waiter> queue = queues.get(waiter.key);
+        return queue != null && queue.iterator().next() == waiter;
     }
 
-    private synchronized void keepPlace(Waiter waiter) {
-        waiter.contender.ifPresent(contender -> keptPlaces.put(contender, waiter.place));
-        if (keptPlaces.size() > KEPT_PLACES_MAX) {
-            keptPlaces.remove(keptPlaces.keySet().iterator().next());
+    private synchronized void savePosition(Waiter waiter) {
+        waiter.contender.ifPresent(contender -> savedPositions.put(contender, waiter.position));
+        if (savedPositions.size() > SAVED_POSITIONS_MAX) {
+            savedPositions.remove(savedPositions.keySet().iterator().next());
         }
     }
 
     private synchronized void remove(Waiter waiter) {
-        if (waiter.granted().isPresent()) {
-            waiter.contender.ifPresent(keptPlaces::remove);
+        if (waiter.grantedRevision().isPresent()) {
+            waiter.contender.ifPresent(savedPositions::remove);
         }
         boolean wasFirst = isFirst(waiter);
-        Set<Waiter> line = lines.get(waiter.key);
-        line.remove(waiter);
-        if (line.isEmpty()) {
-            lines.remove(waiter.key);
+        Set<Waiter> queue = queues.get(waiter.key);
+        queue.remove(waiter);
+        if (queue.isEmpty()) {
+            queues.remove(waiter.key);
         } else if (wasFirst) {
-            line.iterator().next().follow(waiter.granted());
+            queue.iterator().next().becomeFirst(waiter.grantedRevision());
         }
     }
 
@@ -93,64 +93,64 @@ final class LockWaitQueue {
     private final class Waiter implements WaitingWrite, WatchSink {
         private final Exchange exchange;
         private final Bytes key;
-        private final long untilNanos;
+        private final long deadlineNanos;
         private final Runnable write;
         /** Empty for a request without a session. */
         private final Optional<Contender> contender;
 
         // Both are set once, before the waiter enters its line.
         private long arrival;
-        private long place;
+        private long position;
         /** The key was last looked at in a state with this revision, or a later one. */
-        private long seen;
+        private long checkedRevision;
 
-        private WatchSubscription watching;
+        private WatchSubscription activeWatch;
         /** A read or a write is under way. */
         private boolean busy;
 
-        private boolean impatient;
+        private boolean abandoned;
         /** Whether the write under way is the last, whose answer the client gets in any case. */
-        private volatile boolean last;
+        private volatile boolean finalAttempt;
 
-        Waiter(Exchange exchange, Bytes key, Duration patience, Runnable write, long seen) {
+        Waiter(Exchange exchange, Bytes key, Duration timeout, Runnable write, long checkedRevision) {
             this.exchange = exchange;
             this.key = key;
-            this.untilNanos = exchange.startNanos() + patience.toNanos();
+            this.deadlineNanos = exchange.startNanos() + timeout.toNanos();
             this.write = write;
             this.contender = TtlParameters.session(exchange.parameters()).map(session -> new Contender(key, session));
-            this.seen = seen;
+            this.checkedRevision = checkedRevision;
         }
 
         /** Notes an event, and then looks what to do next. */
-        void then(Runnable event) {
-            onItsThread(() -> {
+        void handleEvent(Runnable event) {
+            runOnSelector(() -> {
                 event.run();
                 if (!busy) {
-                    next(this::look);
+                    proceed(this::checkKey);
                 }
             });
         }
 
-        /** It is the first now. @param granted the revision with which the one before it got the key, if it did */
-        void follow(OptionalLong granted) {
-            onItsThread(() -> {
+        /** It is the first now. @param grantedRevision the revision with which the one before it got the key, if it did */
+        void becomeFirst(OptionalLong grantedRevision) {
+            runOnSelector(() -> {
                 if (!busy) {
                     // A follower may not have that revision yet, and a look would find the key free.
-                    granted.ifPresent(revision -> seen = revision);
-                    next(granted.isPresent() ? this::watchKey : this::look);
+                    grantedRevision.ifPresent(revision -> checkedRevision = revision);
+                    proceed(grantedRevision.isPresent() ? this::watchKey : this::checkKey);
                 }
             });
         }
 
-        OptionalLong granted() {
+        OptionalLong grantedRevision() {
             return exchange.status() == 201
                     ? OptionalLong.of(Long.parseLong(
                             exchange.responseHeader(HttpHeader.ETAG).replace("\"", "")))
                     : OptionalLong.empty();
         }
 
-        private void onItsThread(Runnable task) {
-            turns.execute(exchange, () -> {
+        private void runOnSelector(Runnable task) {
+            writeScheduler.execute(exchange, () -> {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
@@ -160,20 +160,20 @@ final class LockWaitQueue {
         }
 
         /** Does this, unless there is a reason to wait no longer. */
-        private void next(Runnable step) {
+        private void proceed(Runnable step) {
             busy = false;
             stopWatching();
-            if (exchange.isAnswered()) {
+            if (exchange.hasResponded()) {
                 return;
             }
-            if (impatient) {
+            if (abandoned) {
                 // Its client has probably left, and must not become the holder.
                 exchange.error(ErrorCode.TIMEOUT, "the client stopped waiting: nothing was written", null);
-            } else if (!exchange.isStillAllowed()) {
-                exchange.error(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID, null);
-            } else if (untilNanos - System.nanoTime() <= 0) {
-                last = true;
-                keepPlace(this);
+            } else if (!exchange.isStillAuthorized()) {
+                exchange.error(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN, null);
+            } else if (deadlineNanos - System.nanoTime() <= 0) {
+                finalAttempt = true;
+                savePosition(this);
                 write();
             } else {
                 step.run();
@@ -181,16 +181,16 @@ final class LockWaitQueue {
         }
 
         /** What this node has is enough: a watch makes up for what it lacks, and the leader checks the condition. */
-        private void look() {
-            seen = kv.watchedRevision();
+        private void checkKey() {
+            checkedRevision = kv.watchedRevision();
             if (!isFirst(this)) {
                 watch(AuthorizingKvService.NO_KEY);
                 return;
             }
             busy = true;
-            exchange.answerWhen(
+            exchange.respondWhen(
                     kv.get(exchange.caller(), key, ReadConsistency.STALE, new RequestTrace()),
-                    found -> onItsThread(() -> next(found.isEmpty() ? this::write : this::watchKey)));
+                    stored -> runOnSelector(() -> proceed(stored.isEmpty() ? this::write : this::watchKey)));
         }
 
         private void write() {
@@ -204,52 +204,54 @@ final class LockWaitQueue {
         }
 
         private void watch(KeyRange range) {
-            watching = kv.watch(
-                    exchange.caller(), KeyLongPoll.untilChange(range, seen, untilNanos - System.nanoTime()), this);
+            activeWatch = kv.watch(
+                    exchange.caller(),
+                    KeyLongPoll.untilChange(range, checkedRevision, deadlineNanos - System.nanoTime()),
+                    this);
         }
 
         private void stopWatching() {
-            if (watching != null) {
-                watching.close();
-                watching = null;
+            if (activeWatch != null) {
+                activeWatch.close();
+                activeWatch = null;
             }
         }
 
         /** Somebody else was faster, in a change that this node had not seen when it looked. */
         @Override
-        public boolean goesOn() {
-            if (last) {
+        public boolean continueWaiting() {
+            if (finalAttempt) {
                 return false;
             }
-            exchange.takeBack();
-            onItsThread(() -> next(this::watchKey));
+            exchange.unmarkSubmitted();
+            runOnSelector(() -> proceed(this::watchKey));
             return true;
         }
 
         @Override
-        public void finished() {
+        public void onFinished() {
             remove(this);
-            onItsThread(this::stopWatching);
+            runOnSelector(this::stopWatching);
         }
 
         @Override
-        public boolean isAllowed() {
-            return exchange.isStillAllowed();
+        public boolean isAuthorized() {
+            return exchange.isStillAuthorized();
         }
 
         @Override
         public void send(WatchDelivery delivery, WatchSubscription subscription) {
             subscription.close();
-            then(() -> {});
+            handleEvent(() -> {});
         }
 
         @Override
-        public void end(WatchTermination ending, WatchSubscription subscription) {
+        public void end(WatchTermination watchTermination, WatchSubscription subscription) {
             subscription.close();
-            then(() -> {
+            handleEvent(() -> {
                 // An earlier watch may end while the write is under way, which "no effect" would not be true of.
-                if (watching == subscription && ending.code() != ErrorCode.COMPACTED) {
-                    exchange.error(ending.code(), ending.message(), null);
+                if (activeWatch == subscription && watchTermination.code() != ErrorCode.COMPACTED) {
+                    exchange.error(watchTermination.code(), watchTermination.message(), null);
                 }
             });
         }

@@ -23,25 +23,25 @@ public final class LogLevelEndpoint {
     record LogLevel(String level, String logger) {}
 
     void get(Exchange exchange) {
-        exchange.answerJson(200, new LogLevel(name(logger(ROOT).getEffectiveLevel()), ROOT));
+        exchange.respondJson(200, new LogLevel(name(logger(ROOT).getEffectiveLevel()), ROOT));
     }
 
     void put(Exchange exchange) {
-        LogLevel wanted = exchange.json(LogLevel.class);
-        if (wanted.level() == null || !LEVELS.contains(wanted.level())) {
+        LogLevel requested = exchange.json(LogLevel.class);
+        if (requested.level() == null || !LEVELS.contains(requested.level())) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "field 'level' must be one of " + String.join(", ", LEVELS));
         }
-        String name = Optional.ofNullable(wanted.logger()).orElse(ROOT);
+        String name = Optional.ofNullable(requested.logger()).orElse(ROOT);
         if (!name.equals(ROOT) && !name.startsWith(ROOT + ".")) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "field 'logger' must be " + ROOT + " or begin with it");
         }
-        logger(name).setLevel(Level.toLevel(wanted.level()));
+        logger(name).setLevel(Level.toLevel(requested.level()));
         LOG.info(
                 "log level changed logger={} level={} caller={}",
                 name,
-                wanted.level(),
+                requested.level(),
                 exchange.caller().name());
-        exchange.answerJson(200, new LogLevel(wanted.level(), name));
+        exchange.respondJson(200, new LogLevel(requested.level(), name));
     }
 
     private static Logger logger(String name) {

@@ -35,7 +35,7 @@ public final class MetricsEndpoint implements RouteHandler {
         ByteArrayOutputStream out = new ByteArrayOutputStream(TYPICAL_BYTES);
         try {
             metrics.scrape(accept, out);
-            exchange.answer(
+            exchange.respond(
                     200, new HttpField(HttpHeader.CONTENT_TYPE, metrics.contentType(accept)), out.toByteArray());
         } catch (IOException e) {
             exchange.fail(new UncheckedIOException(e));

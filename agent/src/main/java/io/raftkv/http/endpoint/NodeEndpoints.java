@@ -26,49 +26,50 @@ public final class NodeEndpoints {
 
     /** 200 as long as the agent can answer at all. Load balancers should use {@link #ready}. */
     void health(Exchange exchange) {
-        exchange.answerWhen(health.ask(), status -> exchange.answerJson(200, status));
+        exchange.respondWhen(health.checkAsync(), status -> exchange.respondJson(200, status));
     }
 
     void ready(Exchange exchange) {
-        exchange.answerWhen(
-                readiness.ask(), status -> exchange.answerJson(status.status().equals("ready") ? 200 : 503, status));
+        exchange.respondWhen(
+                readiness.checkAsync(),
+                status -> exchange.respondJson(status.status().equals("ready") ? 200 : 503, status));
     }
 
     void stats(Exchange exchange) {
-        exchange.answerJson(200, node.stats());
+        exchange.respondJson(200, node.stats());
     }
 
     public static void threads(Exchange exchange) {
-        String lines = String.join("\n", ThreadDump.now()) + "\n";
-        exchange.answer(
+        String lines = String.join("\n", ThreadDump.capture()) + "\n";
+        exchange.respond(
                 200, MimeTypes.Type.TEXT_PLAIN_UTF_8.getContentTypeField(), lines.getBytes(StandardCharsets.UTF_8));
     }
 
     void version(Exchange exchange) {
-        exchange.answerJson(200, node.version());
+        exchange.respondJson(200, node.version());
     }
 
     void hash(Exchange exchange) {
-        exchange.answerJson(200, node.hash());
+        exchange.respondJson(200, node.hash());
     }
 
     void wal(Exchange exchange) {
-        exchange.answerJson(200, node.wal());
+        exchange.respondJson(200, node.wal());
     }
 
     void compact(Exchange exchange) {
-        exchange.answerWhen(node.compact(), result -> exchange.answerJson(200, result));
+        exchange.respondWhen(node.compact(), result -> exchange.respondJson(200, result));
     }
 
     void snapshot(Exchange exchange) {
-        exchange.answerWhen(
-                node.snapshot().whenComplete((made, failure) -> {
+        exchange.respondWhen(
+                node.snapshot().whenComplete((result, failure) -> {
                     if (failure == null) {
-                        snapshots.made(SnapshotTrigger.MANUAL, TimeUnit.MILLISECONDS.toNanos(made.durationMs()));
+                        snapshots.created(SnapshotTrigger.MANUAL, TimeUnit.MILLISECONDS.toNanos(result.durationMs()));
                     } else {
                         snapshots.failed(SnapshotTrigger.MANUAL);
                     }
                 }),
-                made -> exchange.answerJson(200, made));
+                result -> exchange.respondJson(200, result));
     }
 }

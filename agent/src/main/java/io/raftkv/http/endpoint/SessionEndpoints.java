@@ -29,27 +29,25 @@ public final class SessionEndpoints {
     }
 
     public void register(Metrics metrics) {
-        metrics.gauge(MetricsCatalog.SESSIONS, () -> sessions.figures().sessions());
-        metrics.counter(
-                MetricsCatalog.SESSION_RENEWALS, () -> sessions.figures().renewed(), "renewed");
-        metrics.counter(
-                MetricsCatalog.SESSION_RENEWALS, () -> sessions.figures().lost(), "lost");
-        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.figures().closed(), "closed");
-        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.figures().expired(), "expired");
-        metrics.counter(MetricsCatalog.EXPIRED_KEYS, () -> sessions.figures().expiredKeys());
-        metrics.gauge(MetricsCatalog.EXPIRY_BACKLOG, () -> sessions.figures().backlogMillis() / 1000.0);
+        metrics.gauge(MetricsCatalog.SESSIONS, () -> sessions.stats().sessions());
+        metrics.counter(MetricsCatalog.SESSION_RENEWALS, () -> sessions.stats().renewed(), "renewed");
+        metrics.counter(MetricsCatalog.SESSION_RENEWALS, () -> sessions.stats().lost(), "lost");
+        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.stats().closed(), "closed");
+        metrics.counter(MetricsCatalog.SESSIONS_ENDED, () -> sessions.stats().expired(), "expired");
+        metrics.counter(MetricsCatalog.EXPIRED_KEYS, () -> sessions.stats().expiredKeys());
+        metrics.gauge(MetricsCatalog.EXPIRY_BACKLOG, () -> sessions.stats().backlogMillis() / 1000.0);
     }
 
     void open(Exchange exchange) {
         if (exchange.body().length > 0) {
-            throw QueryParameters.bad("this route accepts no body: use POST /sessions?ttl=30s&name=NAME");
+            throw QueryParameters.badRequest("this route accepts no body: use POST /sessions?ttl=30s&name=NAME");
         }
-        Duration ttl = TtlParameters.ofSession(exchange.parameters());
+        Duration ttl = TtlParameters.sessionTtl(exchange.parameters());
         String name = name(exchange.parameters().bytes("name").orElse(Bytes.EMPTY));
-        if (exchange.handOver()) {
-            exchange.answerWhen(
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(
                     sessions.open(exchange.caller(), ttl, name, exchange.trace()),
-                    session -> exchange.answerJson(201, brief(session)));
+                    session -> exchange.respondJson(201, briefResponse(session)));
         }
     }
 
@@ -57,23 +55,25 @@ public final class SessionEndpoints {
         return TextEncoding.text(name)
                 .filter(text -> name.length() <= SessionApi.NAME_BYTES_MAX
                         && text.chars().noneMatch(Character::isISOControl))
-                .orElseThrow(() -> QueryParameters.bad("query parameter 'name' must be one line of text, of at most "
-                        + SessionApi.NAME_BYTES_MAX + " bytes"));
+                .orElseThrow(
+                        () -> QueryParameters.badRequest("query parameter 'name' must be one line of text, of at most "
+                                + SessionApi.NAME_BYTES_MAX + " bytes"));
     }
 
     void renew(Exchange exchange) {
         long id = id(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(
-                    sessions.renew(exchange.caller(), id), session -> exchange.answerJson(200, brief(session)));
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(
+                    sessions.renew(exchange.caller(), id),
+                    session -> exchange.respondJson(200, briefResponse(session)));
         }
     }
 
     void close(Exchange exchange) {
         long id = id(exchange);
-        if (exchange.handOver()) {
-            exchange.answerWhen(
-                    sessions.close(exchange.caller(), id), closed -> exchange.answer(204, null, Exchange.EMPTY));
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(
+                    sessions.close(exchange.caller(), id), closed -> exchange.respond(204, null, Exchange.EMPTY));
         }
     }
 
@@ -81,41 +81,42 @@ public final class SessionEndpoints {
         QueryParameters query = exchange.parameters();
         Optional<Long> id = TtlParameters.session(query);
         if (id.isPresent()) {
-            exchange.answerWhen(
+            exchange.respondWhen(
                     sessions.describe(exchange.caller(), id.get(), KEYS_MAX + 1),
-                    described -> exchange.answerJson(200, withKeys(described, exchange.caller())));
+                    sessionWithKeys -> exchange.respondJson(200, withKeys(sessionWithKeys, exchange.caller())));
             return;
         }
         int limit = query.integer("limit", ListEndpoint.LIMIT_DEFAULT, 1, ListEndpoint.LIMIT_MAX);
-        exchange.answerWhen(
-                sessions.list(exchange.caller(), query.count("after").orElse(0L), limit + 1), found -> {
-                    List<SessionResponse> page = found.stream()
+        exchange.respondWhen(
+                sessions.list(exchange.caller(), query.nonNegativeLong("after").orElse(0L), limit + 1), listed -> {
+                    List<SessionResponse> page = listed.stream()
                             .limit(limit)
-                            .map(session -> whole(session, null, null))
+                            .map(session -> fullResponse(session, null, null))
                             .toList();
-                    exchange.answerJson(200, new SessionsResponse(page, found.size() > limit));
+                    exchange.respondJson(200, new SessionsResponse(page, listed.size() > limit));
                 });
     }
 
     private static long id(Exchange exchange) {
         return TtlParameters.session(exchange.parameters())
-                .orElseThrow(() -> QueryParameters.bad("query parameter 'session' is missing"));
+                .orElseThrow(() -> QueryParameters.badRequest("query parameter 'session' is missing"));
     }
 
-    private static SessionResponse brief(ActiveSession session) {
+    private static SessionResponse briefResponse(ActiveSession session) {
         return new SessionResponse(Long.toString(session.id()), session.ttlMillis(), null, null, null, null, null);
     }
 
-    private static SessionResponse withKeys(SessionWithKeys described, Caller caller) {
-        List<String> keys = described.keys().stream()
+    private static SessionResponse withKeys(SessionWithKeys sessionWithKeys, Caller caller) {
+        List<String> keys = sessionWithKeys.keys().stream()
                 .limit(KEYS_MAX)
-                .filter(key -> AuthorizingKvService.may(caller, Role.READ, key))
+                .filter(key -> AuthorizingKvService.permits(caller, Role.READ, key))
                 .map(key -> TextEncoding.text(key).orElseGet(() -> PercentEncoding.encode(key)))
                 .toList();
-        return whole(described.session(), keys, described.keys().size() > KEYS_MAX);
+        return fullResponse(
+                sessionWithKeys.session(), keys, sessionWithKeys.keys().size() > KEYS_MAX);
     }
 
-    private static SessionResponse whole(ActiveSession session, List<String> keys, Boolean hasMore) {
+    private static SessionResponse fullResponse(ActiveSession session, List<String> keys, Boolean hasMore) {
         return new SessionResponse(
                 Long.toString(session.id()),
                 session.ttlMillis(),

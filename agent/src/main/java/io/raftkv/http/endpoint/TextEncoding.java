@@ -19,13 +19,13 @@ final class TextEncoding {
         byte[] array = bytes.unsafeArray();
         for (byte b : array) {
             if (b < 0) {
-                return decoded(array);
+                return decodeUtf8(array);
             }
         }
         return Optional.of(new String(array, StandardCharsets.ISO_8859_1));
     }
 
-    private static Optional<String> decoded(byte[] array) {
+    private static Optional<String> decodeUtf8(byte[] array) {
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()
@@ -37,7 +37,7 @@ final class TextEncoding {
     }
 
     /** Half a surrogate pair, which JSON can spell and UTF-8 cannot, would otherwise become a question mark. */
-    private static Bytes encoded(String text) {
+    private static Bytes encodeUtf8(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (Character.charCount(text.codePointAt(i)) == 1) {
@@ -59,7 +59,7 @@ final class TextEncoding {
      */
     static Bytes bytes(String text, String encoding) {
         if (encoding == null || encoding.replace("-", "").equalsIgnoreCase(UTF8)) {
-            return encoded(text);
+            return encodeUtf8(text);
         }
         if (!encoding.equalsIgnoreCase(BASE64)) {
             throw new IllegalArgumentException("must be utf8 or base64");

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /** {@code /admin/tokens} and {@code /whoami}. */
 public final class TokenEndpoints {
     /** A token that nobody has used for this long may expire without a warning. */
-    private static final Duration IN_USE = Duration.ofDays(30);
+    private static final Duration RECENT_USE_WINDOW = Duration.ofDays(30);
 
     private final TokenService tokens;
 
@@ -30,15 +30,15 @@ public final class TokenEndpoints {
 
     void whoAmI(Exchange exchange) {
         Caller caller = exchange.caller();
-        CallerKind proof = caller.kind() == CallerKind.TOLERATED ? CallerKind.NONE : caller.kind();
-        String kind = proof.name().toLowerCase(Locale.ROOT);
-        exchange.answerJson(
+        CallerKind credentialKind = caller.kind() == CallerKind.TOLERATED ? CallerKind.NONE : caller.kind();
+        String kind = credentialKind.name().toLowerCase(Locale.ROOT);
+        exchange.respondJson(
                 200,
                 new WhoAmIResponse(caller.name(), kind, caller.grants(), caller.expiresMillis(), caller.superseded()));
     }
 
     void list(Exchange exchange) {
-        exchange.answerJson(200, tokens.list(exchange.parameters().flag("hashes")));
+        exchange.respondJson(200, tokens.list(exchange.parameters().flag("hashes")));
     }
 
     void create(Exchange exchange) {
@@ -56,7 +56,7 @@ public final class TokenEndpoints {
     void revoke(Exchange exchange) {
         String name = exchange.parameters()
                 .text("name")
-                .orElseThrow(() -> QueryParameters.bad("query parameter 'name' is missing"));
+                .orElseThrow(() -> QueryParameters.badRequest("query parameter 'name' is missing"));
         boolean jwt = exchange.parameters().flag("jwt");
         if (jwt) {
             requireAccessControl(exchange);
@@ -84,14 +84,14 @@ public final class TokenEndpoints {
                     "changing tokens needs an administrator's credentials, even when auth.anonymous is"
                             + " admin. Remedy: raftkvctl login --host NODE");
         }
-        if (exchange.handOver()) {
-            exchange.answerWhen(change.get(), changed -> exchange.answerJson(200, changed));
+        if (exchange.tryMarkSubmitted()) {
+            exchange.respondWhen(change.get(), changed -> exchange.respondJson(200, changed));
         }
     }
 
     /** When the first of the tokens that this node's clients use will expire, in seconds since 1970; 0 for none. */
-    public long firstExpirySeconds() {
-        long usedSince = System.currentTimeMillis() - IN_USE.toMillis();
+    public long earliestExpirySeconds() {
+        long usedSince = System.currentTimeMillis() - RECENT_USE_WINDOW.toMillis();
         return tokens.list(false).tokens().stream()
                         .filter(token -> token.expiresMs() != null
                                 && token.lastUsedMs() != null

@@ -19,20 +19,21 @@ final class TtlParameters {
         return of(query.text(TTL), query.text(SESSION), "query parameter '%s'");
     }
 
-    /** @param place how a message names one of the two, which stands for {@code %s} */
-    static ExpiryPolicy of(Optional<String> ttl, Optional<String> session, String place) {
+    /** @param nameTemplate how a message names one of the two, which stands for {@code %s} */
+    static ExpiryPolicy of(Optional<String> ttl, Optional<String> session, String nameTemplate) {
         if (ttl.isPresent() && session.isPresent()) {
-            throw QueryParameters.bad(place.replace("%s", TTL)
+            throw QueryParameters.badRequest(nameTemplate.replace("%s", TTL)
                     + " cannot be combined with a session: a key expires either by its own TTL or with its session");
         }
         if (ttl.isPresent()) {
             return new ExpiryPolicy.Ttl(
-                    ttl(ttl.get(), ExpiryPolicy.Ttl.MAX, "366d", place).toMillis());
+                    ttl(ttl.get(), ExpiryPolicy.Ttl.MAX, "366d", nameTemplate).toMillis());
         }
-        return session.map(id -> new ExpiryPolicy.Session(session(id, place))).orElse(null);
+        return session.map(id -> new ExpiryPolicy.Session(session(id, nameTemplate)))
+                .orElse(null);
     }
 
-    static Duration ofSession(QueryParameters query) {
+    static Duration sessionTtl(QueryParameters query) {
         return query.text(TTL)
                 .map(text -> ttl(text, SessionApi.SESSION_TTL_MAX, "10m", "query parameter '%s'"))
                 .orElse(SessionApi.SESSION_TTL_DEFAULT);
@@ -42,25 +43,25 @@ final class TtlParameters {
         return query.text(SESSION).map(id -> session(id, "query parameter '%s'"));
     }
 
-    private static long session(String id, String place) {
+    private static long session(String id, String nameTemplate) {
         if (!id.matches("[1-9][0-9]{0,17}")) {
-            throw QueryParameters.bad(
-                    place.replace("%s", SESSION) + " must be a session ID returned by POST /sessions");
+            throw QueryParameters.badRequest(
+                    nameTemplate.replace("%s", SESSION) + " must be a session ID returned by POST /sessions");
         }
         return Long.parseLong(id);
     }
 
-    private static Duration ttl(String text, Duration max, String maxInWords, String place) {
-        String wanted =
-                place.replace("%s", TTL) + " must be a duration from 1s to " + maxInWords + ", such as 30s or 5m";
+    private static Duration ttl(String text, Duration max, String maxText, String nameTemplate) {
+        String errorMessage =
+                nameTemplate.replace("%s", TTL) + " must be a duration from 1s to " + maxText + ", such as 30s or 5m";
         try {
             Duration ttl = ValueParsers.duration(text);
             if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(max) > 0) {
-                throw QueryParameters.bad(wanted);
+                throw QueryParameters.badRequest(errorMessage);
             }
             return ttl;
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw QueryParameters.bad(wanted);
+            throw QueryParameters.badRequest(errorMessage);
         }
     }
 }

@@ -21,37 +21,37 @@ public final class WatchEndpoint {
     static final String STOPPING = "this node is stopping: use another one";
 
     private final AuthorizingKvService kv;
-    private final WatchWriteScheduler turns;
+    private final WatchWriteScheduler writeScheduler;
     private final WatchMetrics metrics;
     private final int keySizeBytesMax;
 
     public WatchEndpoint(
-            AuthorizingKvService kv, WatchWriteScheduler turns, WatchMetrics metrics, int keySizeBytesMax) {
+            AuthorizingKvService kv, WatchWriteScheduler writeScheduler, WatchMetrics metrics, int keySizeBytesMax) {
         this.kv = kv;
-        this.turns = turns;
+        this.writeScheduler = writeScheduler;
         this.metrics = metrics;
         this.keySizeBytesMax = keySizeBytesMax;
     }
 
     void watch(Exchange exchange) {
         QueryParameters parameters = exchange.parameters();
-        Optional<Duration> patience = parameters.patience();
+        Optional<Duration> waitTimeout = parameters.waitTimeout();
         boolean values = parameters.text("values").isEmpty() || parameters.flag("values");
         WatchRequest request = new WatchRequest(
                 new WatchSpec(
                         range(parameters),
                         values,
-                        patience.isPresent() ? WatchJsonFormat.OBJECT : WatchJsonFormat.LINES),
-                parameters.count("after"),
+                        waitTimeout.isPresent() ? WatchJsonFormat.OBJECT : WatchJsonFormat.LINES),
+                parameters.nonNegativeLong("after"),
                 parameters.flag("initial"),
-                patience);
-        if (patience.isPresent()) {
+                waitTimeout);
+        if (waitTimeout.isPresent()) {
             WatchSubscription subscription = kv.watch(exchange.caller(), request, new LongPoll(exchange));
-            exchange.onImpatience(subscription::hurry);
+            exchange.onClientInput(subscription::requestBookmark);
         } else {
-            WatchStream stream = new WatchStream(exchange, turns, metrics);
+            WatchStream stream = new WatchStream(exchange, writeScheduler, metrics);
             WatchSubscription subscription = kv.watch(exchange.caller(), request, stream);
-            exchange.onImpatience(() -> stream.clientLeft(subscription));
+            exchange.onClientInput(() -> stream.onClientDisconnect(subscription));
         }
     }
 
@@ -60,16 +60,17 @@ public final class WatchEndpoint {
         if (key.isEmpty()) {
             KeyRange range = ListEndpoint.range(parameters);
             if (range.end() != null && range.start().compareTo(range.end()) >= 0) {
-                throw QueryParameters.bad("query parameters 'prefix', 'start' and 'end' leave no key to watch");
+                throw QueryParameters.badRequest("query parameters 'prefix', 'start' and 'end' leave no key to watch");
             }
             return range;
         }
         if (Stream.of("prefix", "start", "end")
                 .anyMatch(name -> parameters.bytes(name).isPresent())) {
-            throw QueryParameters.bad("query parameter 'key' cannot be combined with 'prefix', 'start' or 'end'");
+            throw QueryParameters.badRequest(
+                    "query parameter 'key' cannot be combined with 'prefix', 'start' or 'end'");
         }
         if (key.get().isEmpty()) {
-            throw QueryParameters.bad("query parameter 'key' is empty; leave it out to watch every key");
+            throw QueryParameters.badRequest("query parameter 'key' is empty; leave it out to watch every key");
         }
         KeySizeLimit.check(key.get(), keySizeBytesMax);
         return KeyRange.only(key.get());
@@ -84,23 +85,23 @@ public final class WatchEndpoint {
         }
 
         @Override
-        public boolean isAllowed() {
-            return exchange.isStillAllowed();
+        public boolean isAuthorized() {
+            return exchange.isStillAuthorized();
         }
 
         @Override
         public void send(WatchDelivery delivery, WatchSubscription subscription) {
-            turns.execute(exchange, () -> {
-                exchange.answer(200, Exchange.JSON, delivery.bytes());
+            writeScheduler.execute(exchange, () -> {
+                exchange.respond(200, Exchange.JSON, delivery.bytes());
                 metrics.sent(delivery.changes(), delivery.dueNanos());
                 subscription.close();
             });
         }
 
         @Override
-        public void end(WatchTermination ending, WatchSubscription subscription) {
-            turns.execute(exchange, () -> {
-                exchange.error(ending.code(), ending.message(), ending.oldest());
+        public void end(WatchTermination watchTermination, WatchSubscription subscription) {
+            writeScheduler.execute(exchange, () -> {
+                exchange.error(watchTermination.code(), watchTermination.message(), watchTermination.oldest());
                 subscription.close();
             });
         }
@@ -108,7 +109,7 @@ public final class WatchEndpoint {
         /** Its answer is in line already, unless the node is stopping. */
         @Override
         public void disconnect() {
-            turns.execute(exchange, () -> exchange.error(ErrorCode.DRAINING, STOPPING, null));
+            writeScheduler.execute(exchange, () -> exchange.error(ErrorCode.DRAINING, STOPPING, null));
         }
     }
 }

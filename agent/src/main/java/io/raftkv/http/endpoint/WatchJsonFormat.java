@@ -23,55 +23,55 @@ enum WatchJsonFormat implements WatchEncoder {
     /** A stream: a line for each command, and lines of their own for a reset and for a bookmark without changes. */
     LINES {
         @Override
-        void write(Output out, WatchResponse news) throws IOException {
-            if (news.reset()) {
-                out.line(Optional.empty(), true, null);
+        void write(Output out, WatchResponse watchResponse) throws IOException {
+            if (watchResponse.reset()) {
+                out.writeLine(Optional.empty(), true, null);
             }
-            List<KeyChangeEvent> changes = news.changes();
-            boolean marked = false;
+            List<KeyChangeEvent> changes = watchResponse.changes();
+            boolean bookmarked = false;
             for (int from = 0, to = 0; from < changes.size(); from = to) {
                 long bookmark = changes.get(from).bookmark();
                 while (to < changes.size() && changes.get(to).bookmark() == bookmark) {
                     to++;
                 }
-                marked =
-                        bookmark != 0 && (to < changes.size() || news.bookmark().isPresent());
-                out.line(marked ? Optional.of(bookmark) : Optional.empty(), false, changes.subList(from, to));
+                bookmarked = bookmark != 0
+                        && (to < changes.size() || watchResponse.bookmark().isPresent());
+                out.writeLine(bookmarked ? Optional.of(bookmark) : Optional.empty(), false, changes.subList(from, to));
             }
-            if (!marked && news.bookmark().isPresent()) {
-                out.line(news.bookmark(), false, null);
+            if (!bookmarked && watchResponse.bookmark().isPresent()) {
+                out.writeLine(watchResponse.bookmark(), false, null);
             }
         }
     },
     /** A long poll. */
     OBJECT {
         @Override
-        void write(Output out, WatchResponse news) throws IOException {
-            out.line(news.bookmark(), news.reset(), news.changes());
+        void write(Output out, WatchResponse watchResponse) throws IOException {
+            out.writeLine(watchResponse.bookmark(), watchResponse.reset(), watchResponse.changes());
         }
     };
 
-    abstract void write(Output out, WatchResponse news) throws IOException;
+    abstract void write(Output out, WatchResponse watchResponse) throws IOException;
 
-    static byte[] lastLines(WatchTermination ending) {
-        String bookmark = ending.bookmark() == null
+    static byte[] finalLines(WatchTermination watchTermination) {
+        String bookmark = watchTermination.bookmark() == null
                 ? ""
-                : Json.text(new WatchLine(ending.bookmark(), null, null, null, null)) + "\n";
-        WatchLine line = new WatchLine(null, null, null, ending.code().name(), ending.message());
+                : Json.text(new WatchLine(watchTermination.bookmark(), null, null, null, null)) + "\n";
+        WatchLine line = new WatchLine(null, null, null, watchTermination.code().name(), watchTermination.message());
         return (bookmark + Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
-    public boolean isDivisible() {
+    public boolean isSplittable() {
         return this == LINES;
     }
 
     @Override
-    public byte[] encode(WatchResponse news, boolean values) {
+    public byte[] encode(WatchResponse watchResponse, boolean values) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
             json.setRootValueSeparator(null);
-            write(new Output(json, bytes, values), news);
+            write(new Output(json, bytes, values), watchResponse);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -80,7 +80,7 @@ enum WatchJsonFormat implements WatchEncoder {
 
     record Output(JsonGenerator json, ByteArrayOutputStream bytes, boolean values) {
         /** @param changes {@code null} for no such field */
-        void line(Optional<Long> bookmark, boolean reset, List<KeyChangeEvent> changes) throws IOException {
+        void writeLine(Optional<Long> bookmark, boolean reset, List<KeyChangeEvent> changes) throws IOException {
             json.writeStartObject();
             if (bookmark.isPresent()) {
                 json.writeNumberField("revision", bookmark.get());

@@ -26,11 +26,11 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
  * that is an ordinary error with its status. Writes begin on the thread of the socket.
  */
 final class WatchStream implements WatchSink {
-    private static final HttpField LINES = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
+    private static final HttpField NDJSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/x-ndjson");
     /** Or nginx would collect the lines until its buffer is full. */
-    private static final HttpField NOT_BUFFERED = new PreEncodedHttpField("X-Accel-Buffering", "no");
+    private static final HttpField NO_BUFFERING = new PreEncodedHttpField("X-Accel-Buffering", "no");
     /** When a stream ends, its client is to go elsewhere, and must not keep this node from stopping. */
-    private static final HttpField LAST_ANSWER = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
+    private static final HttpField CONNECTION_CLOSE = new PreEncodedHttpField(HttpHeader.CONNECTION, "close");
     /**
      * This class frames the chunks itself. Jetty sends the CRLF that ends a chunk only with the next chunk, and clients such as
      * Python's urllib3 wait for it. Jetty does not interpret a field that has no {@link HttpHeader}.
@@ -43,29 +43,29 @@ final class WatchStream implements WatchSink {
     private static final int COPIED_BYTES_MAX = 2048;
 
     private final Exchange exchange;
-    private final WatchWriteScheduler turns;
+    private final WatchWriteScheduler writeScheduler;
     private final WatchMetrics metrics;
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean finished = new AtomicBoolean();
     /** {@code null} until the stream has begun. */
     private volatile Response response;
 
     private final AtomicLong sentBytes = new AtomicLong();
 
-    WatchStream(Exchange exchange, WatchWriteScheduler turns, WatchMetrics metrics) {
+    WatchStream(Exchange exchange, WatchWriteScheduler writeScheduler, WatchMetrics metrics) {
         this.exchange = exchange;
-        this.turns = turns;
+        this.writeScheduler = writeScheduler;
         this.metrics = metrics;
     }
 
     @Override
-    public boolean isAllowed() {
-        return exchange.isStillAllowed();
+    public boolean isAuthorized() {
+        return exchange.isStillAuthorized();
     }
 
     @Override
     public void send(WatchDelivery delivery, WatchSubscription subscription) {
-        turns.execute(exchange, () -> {
-            if (over.get() || (response == null && !begin())) {
+        writeScheduler.execute(exchange, () -> {
+            if (finished.get() || (response == null && !begin())) {
                 subscription.close();
                 return;
             }
@@ -78,34 +78,34 @@ final class WatchStream implements WatchSink {
 
     /** @return false if the request is answered otherwise */
     private boolean begin() {
-        exchange.responseHeader(NOT_BUFFERED);
+        exchange.responseHeader(NO_BUFFERING);
         if (exchange.method().equals("HEAD")) {
-            exchange.answer(200, LINES, Exchange.EMPTY);
+            exchange.respond(200, NDJSON, Exchange.EMPTY);
             return false;
         }
-        Response begun = exchange.stream(LINES);
-        if (begun == null) {
+        Response started = exchange.stream(NDJSON);
+        if (started == null) {
             return false;
         }
-        begun.getHeaders().put(LAST_ANSWER);
+        started.getHeaders().put(CONNECTION_CLOSE);
         if (isChunked()) {
-            begun.getHeaders().put(CHUNKED);
+            started.getHeaders().put(CHUNKED);
         }
-        metrics.streamBegan();
-        response = begun;
+        metrics.streamStarted();
+        response = started;
         return true;
     }
 
     @Override
-    public void end(WatchTermination ending, WatchSubscription subscription) {
-        turns.execute(exchange, () -> {
-            if (response == null || over.get()) {
-                exchange.error(ending.code(), ending.message(), ending.oldest());
+    public void end(WatchTermination watchTermination, WatchSubscription subscription) {
+        writeScheduler.execute(exchange, () -> {
+            if (response == null || finished.get()) {
+                exchange.error(watchTermination.code(), watchTermination.message(), watchTermination.oldest());
                 subscription.close();
                 return;
             }
-            write(true, WatchJsonFormat.lastLines(ending), subscription, () -> {
-                if (finish(reason(ending.code()))) {
+            write(true, WatchJsonFormat.finalLines(watchTermination), subscription, () -> {
+                if (finish(reason(watchTermination.code()))) {
                     exchange.succeeded();
                 }
                 subscription.close();
@@ -115,31 +115,31 @@ final class WatchStream implements WatchSink {
 
     @Override
     public void disconnect() {
-        turns.execute(exchange, () -> drop(StreamEndReason.SLOW));
+        writeScheduler.execute(exchange, () -> abort(StreamEndReason.SLOW));
     }
 
     /** A client has nothing to say during a stream, so whatever comes from it means that it has left. */
-    void clientLeft(WatchSubscription subscription) {
+    void onClientDisconnect(WatchSubscription subscription) {
         // An answer other than the stream leaves the connection to the next request.
-        if (response != null || !exchange.isAnswered()) {
+        if (response != null || !exchange.hasResponded()) {
             subscription.close();
-            drop(StreamEndReason.CLIENT);
+            abort(StreamEndReason.CLIENT);
         }
     }
 
-    private void write(boolean last, byte[] bytes, WatchSubscription subscription, Runnable then) {
+    private void write(boolean last, byte[] bytes, WatchSubscription subscription, Runnable onWritten) {
         sentBytes.addAndGet(bytes.length);
         if (!isChunked() || bytes.length == 0) { // an empty chunk would end the stream
-            writeRaw(last, bytes, subscription, then);
+            writeRaw(last, bytes, subscription, onWritten);
             return;
         }
         byte[] head = (Integer.toHexString(bytes.length) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         byte[] tail = last ? STREAM_END : CHUNK_END;
         if (bytes.length <= COPIED_BYTES_MAX) {
             ByteBuffer chunk = ByteBuffer.allocate(head.length + bytes.length + tail.length);
-            writeRaw(last, chunk.put(head).put(bytes).put(tail).array(), subscription, then);
+            writeRaw(last, chunk.put(head).put(bytes).put(tail).array(), subscription, onWritten);
         } else {
-            Runnable writeTail = () -> writeRaw(last, tail, subscription, then);
+            Runnable writeTail = () -> writeRaw(last, tail, subscription, onWritten);
             writeRaw(false, head, subscription, () -> writeRaw(false, bytes, subscription, writeTail));
         }
     }
@@ -148,26 +148,26 @@ final class WatchStream implements WatchSink {
         return exchange.request().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1;
     }
 
-    private void writeRaw(boolean last, byte[] bytes, WatchSubscription subscription, Runnable then) {
-        response.write(last, ByteBuffer.wrap(bytes), Callback.from(InvocationType.NON_BLOCKING, then, failure -> {
+    private void writeRaw(boolean last, byte[] bytes, WatchSubscription subscription, Runnable onWritten) {
+        response.write(last, ByteBuffer.wrap(bytes), Callback.from(InvocationType.NON_BLOCKING, onWritten, failure -> {
             subscription.close();
-            drop(StreamEndReason.CLIENT);
+            abort(StreamEndReason.CLIENT);
         }));
     }
 
-    private void drop(StreamEndReason why) {
-        if ((response != null || begin()) && finish(why)) {
+    private void abort(StreamEndReason endReason) {
+        if ((response != null || begin()) && finish(endReason)) {
             exchange.disconnect();
             exchange.failed(new EofException("the stream was dropped"));
         }
     }
 
     /** @return whether the caller is the one to end the exchange */
-    private boolean finish(StreamEndReason why) {
-        boolean first = over.compareAndSet(false, true);
+    private boolean finish(StreamEndReason endReason) {
+        boolean first = finished.compareAndSet(false, true);
         if (first) {
-            metrics.streamEnded(why);
-            exchange.streamed(sentBytes.get());
+            metrics.streamEnded(endReason);
+            exchange.recordStreamedBytes(sentBytes.get());
         }
         return first;
     }

@@ -14,13 +14,13 @@ import org.eclipse.jetty.io.ManagedSelector;
  * the requests of other clients on the same thread must not wait for all that.
  */
 public final class WatchWriteScheduler {
-    private static final int TASKS_PER_TURN = 64;
+    private static final int TASKS_PER_BATCH = 64;
 
-    private final Map<ManagedSelector, TaskQueue> lines = new ConcurrentHashMap<>();
+    private final Map<ManagedSelector, TaskQueue> queues = new ConcurrentHashMap<>();
 
     void execute(Exchange exchange, Runnable task) {
         ClientSocket socket = exchange.connection().socket();
-        lines.computeIfAbsent(socket.selector(), first -> new TaskQueue()).add(new Task(socket, task));
+        queues.computeIfAbsent(socket.selector(), first -> new TaskQueue()).add(new Task(socket, task));
     }
 
     private record Task(ClientSocket socket, Runnable work) {}
@@ -28,27 +28,27 @@ public final class WatchWriteScheduler {
     /** A watcher has one write under way, so {@code watch.max_streams} bounds it. */
     private static final class TaskQueue {
         private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
-        private final AtomicBoolean asked = new AtomicBoolean();
+        private final AtomicBoolean scheduled = new AtomicBoolean();
 
         void add(Task task) {
             tasks.add(task);
-            askForTurn();
+            schedule();
         }
 
-        private void askForTurn() {
+        private void schedule() {
             Task next = tasks.peek();
-            if (next != null && asked.compareAndSet(false, true)) {
-                next.socket().execute(this::turn);
+            if (next != null && scheduled.compareAndSet(false, true)) {
+                next.socket().execute(this::runBatch);
             }
         }
 
-        private void turn() {
-            for (int i = 0; i < TASKS_PER_TURN && !tasks.isEmpty(); i++) {
+        private void runBatch() {
+            for (int i = 0; i < TASKS_PER_BATCH && !tasks.isEmpty(); i++) {
                 Task task = tasks.remove();
                 task.socket().run(task.work());
             }
-            asked.set(false);
-            askForTurn();
+            scheduled.set(false);
+            schedule();
         }
     }
 }

@@ -18,12 +18,12 @@ public final class HttpServer implements AutoCloseable {
 
     private final Server server;
     private final ServerConnector connector;
-    private final List<AutoCloseable> parts;
+    private final List<AutoCloseable> components;
 
-    private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> parts) {
+    private HttpServer(Server server, ServerConnector connector, List<AutoCloseable> components) {
         this.server = server;
         this.connector = connector;
-        this.parts = parts;
+        this.components = components;
     }
 
     /**
@@ -46,14 +46,14 @@ public final class HttpServer implements AutoCloseable {
             pool.start();
             ServerConnector connector = assembly.assemble(server, pool, authenticator);
             server.start();
-            HttpServer started = new HttpServer(server, connector, assembly.parts());
+            HttpServer started = new HttpServer(server, connector, assembly.components());
             LOG.info(
                     "http listening port={} tls={}",
                     started.port(),
                     certificates.http().isPresent());
             return started;
         } catch (Exception e) {
-            new HttpServer(server, null, assembly.parts()).close();
+            new HttpServer(server, null, assembly.components()).close();
             throw e instanceof IOException io ? io : new IOException("cannot start the HTTP interface: " + e, e);
         }
     }
@@ -71,9 +71,9 @@ public final class HttpServer implements AutoCloseable {
         } catch (Exception e) {
             LOG.warn("http did not stop cleanly cause={}", e.toString());
         }
-        for (AutoCloseable part : parts) {
+        for (AutoCloseable component : components) {
             try {
-                part.close();
+                component.close();
             } catch (Exception e) {
                 LOG.warn("http component did not stop cleanly cause={}", e.toString());
             }

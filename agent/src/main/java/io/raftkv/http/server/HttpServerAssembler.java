@@ -85,8 +85,8 @@ import org.slf4j.LoggerFactory;
 final class HttpServerAssembler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServerAssembler.class);
     private static final long SWEEP_MILLIS = 100;
-    private static final long STUCK_LOOK_MILLIS = 500;
-    private static final long LEADER_WATCH_MILLIS = 1000;
+    private static final long CONNECTION_CHECK_MILLIS = 500;
+    private static final long LEADER_POLL_MILLIS = 1000;
 
     private final AgentConfig config;
     private final ConfigEndpoint configuration;
@@ -101,15 +101,15 @@ final class HttpServerAssembler {
     private final HistoryEndpoint history;
     private final PortCertificates certificates;
     private final Metrics metrics;
-    private final List<AutoCloseable> parts = new ArrayList<>();
+    private final List<AutoCloseable> components = new ArrayList<>();
     private final ScheduledThreadPoolExecutor timer = timer();
     private final InFlightRequests inFlight;
     private final DrainEndpoints drain;
     private final SlowOperationLog slow;
     private final ForwardingMark mark;
     private final AgentAuditLog audit;
-    private final WriteFailureDetector failingWrites;
-    private final InsecureClientLog unprotected;
+    private final WriteFailureDetector writeFailureDetector;
+    private final InsecureClientLog insecureClients;
 
     HttpServerAssembler(
             LoadedConfig loaded, EndpointServices services, PortCertificates certificates, Metrics metrics) {
@@ -129,19 +129,19 @@ final class HttpServerAssembler {
         this.metrics = metrics;
         this.inFlight = new InFlightRequests(config.limits().requestTimeout(), streamsMax);
         this.drain = new DrainEndpoints(node, cluster, inFlight, timer);
-        this.failingWrites =
+        this.writeFailureDetector =
                 new WriteFailureDetector(() -> node.ready().status().equals("ready"));
         this.slow = new SlowOperationLog(config.log().slowThreshold());
         this.mark = ForwardingMark.of(config.auth().clusterTokens());
-        this.unprotected = new InsecureClientLog(config, System::nanoTime);
+        this.insecureClients = new InsecureClientLog(config, System::nanoTime);
         this.audit = config.audit().enabled()
                 ? new AgentAuditLog(config.audit(), node.nodeId(), mark, metrics, System::nanoTime)
                 : null;
     }
 
     /** What has to be closed after the server, also when its start failed half-way. */
-    List<AutoCloseable> parts() {
-        return parts;
+    List<AutoCloseable> components() {
+        return components;
     }
 
     ServerConnector assemble(Server server, QueuedThreadPool pool, Authenticator authenticator) throws IOException {
@@ -158,19 +158,19 @@ final class HttpServerAssembler {
         LeaderClient client = LeaderClient.start(
                 pool,
                 certificates.http().map(JettyTls::client).orElse(null),
-                new PeerConnectionPolicy(config, authenticator::isCurrent),
+                new PeerConnectionPolicy(config, authenticator::isCaughtUp),
                 mark,
                 limits.requestTimeout(),
                 JettySetup.forwardedHeadBytesMax(limits.maxKeySizeBytes()));
-        parts.add(client);
+        components.add(client);
         LeaderForwarder forwarder = new LeaderForwarder(cluster, client, pool, timer, limits.requestTimeout());
-        cluster.onNewLeader(forwarder::wake);
+        cluster.onNewLeader(forwarder::wakeWaiters);
         ServerContext context = new ServerContext(
                 node,
                 pool,
                 recorder(table),
                 JettySetup.bodyBudget(bodyBytesMax, heapBytes),
-                JettySetup.answerBudget(bodyBytesMax),
+                JettySetup.responseBudget(bodyBytesMax),
                 forwarder);
 
         ServerConnector connector = JettySetup.connector(server, config, certificates.http(), 1);
@@ -179,7 +179,7 @@ final class HttpServerAssembler {
                 new ConnectionLimit(limits.maxConnections(), socketsMax, inFlight, connector.getConnectedEndPoints());
         connections.register(metrics);
         connector.addBean(connections);
-        connector.addBean(unprotected);
+        connector.addBean(insecureClients);
         server.addConnector(connector);
         server.addBean(new NetworkConnectionLimit(socketsMax, connector));
         AdmissionControl admission = new AdmissionControl(
@@ -187,15 +187,15 @@ final class HttpServerAssembler {
         AccessControl access = new AccessControl(
                 authenticator,
                 config.auth().anonymousAdmin(),
-                new OriginCheck(config.server().names(), this::ownUrls),
+                new OriginCheck(config.server().names(), this::memberUrls),
                 new ClientRateLimiter(AccessControl.FAILURES_PER_SECOND, System::nanoTime));
-        server.setHandler(new RequestDispatcher(context, table, access, unprotected, admission, bodyBytesMax));
+        server.setHandler(new RequestDispatcher(context, table, access, insecureClients, admission, bodyBytesMax));
         server.setErrorHandler(new JsonErrorHandler(context));
         startTimer(connections);
         return connector;
     }
 
-    private Stream<String> ownUrls() {
+    private Stream<String> memberUrls() {
         Stream<String> members = Stream.of(cluster)
                 .flatMap(view -> view.nodes().nodes().stream())
                 .map(NodeView::http);
@@ -205,44 +205,44 @@ final class HttpServerAssembler {
 
     private List<Route> routes() {
         int keySizeBytesMax = config.limits().maxKeySizeBytes();
-        AuthorizingKvService measured = new AuthorizingKvService(
+        AuthorizingKvService authorizingKv = new AuthorizingKvService(
                 new InstrumentedKvService(
                         kv,
                         new StorageMetrics(metrics, config.cache().enabled()),
                         metrics.raft(),
-                        metrics.tally(),
+                        metrics.usage(),
                         slow),
                 sessions,
                 watches);
-        WatchWriteScheduler turns = new WatchWriteScheduler();
+        WatchWriteScheduler writeScheduler = new WatchWriteScheduler();
         WatchMetrics watchMetrics = new WatchMetrics(
                 metrics,
                 inFlight::parked,
-                () -> watches.map(WatchHub::historyRevisions).orElse(0L));
+                () -> watches.map(WatchHub::bufferedRevisions).orElse(0L));
         HealthCheckRunner health = new HealthCheckRunner("health", this::health, "degraded");
-        parts.add(health);
+        components.add(health);
         HealthCheckRunner readiness = new HealthCheckRunner("ready", node::ready, "not ready");
-        parts.add(readiness);
+        components.add(readiness);
 
         List<Route> routes = new ArrayList<>();
         routes.addAll(Routes.data(
-                new KeyEndpoints(measured, turns, keySizeBytesMax),
-                new ListEndpoint(measured),
-                new BatchEndpoint(measured, keySizeBytesMax),
-                new WatchEndpoint(measured, turns, watchMetrics, keySizeBytesMax)));
-        SessionEndpoints ofSessions = new SessionEndpoints(sessions);
-        ofSessions.register(metrics);
-        routes.addAll(Routes.sessions(ofSessions));
+                new KeyEndpoints(authorizingKv, writeScheduler, keySizeBytesMax),
+                new ListEndpoint(authorizingKv),
+                new BatchEndpoint(authorizingKv, keySizeBytesMax),
+                new WatchEndpoint(authorizingKv, writeScheduler, watchMetrics, keySizeBytesMax)));
+        SessionEndpoints sessionEndpoints = new SessionEndpoints(sessions);
+        sessionEndpoints.register(metrics);
+        routes.addAll(Routes.sessions(sessionEndpoints));
         routes.addAll(Routes.cluster(new ClusterEndpoints(cluster)));
         routes.addAll(Routes.lease(new LeaseEndpoints(leases)));
         routes.addAll(Routes.tokens(tokens));
-        routes.addAll(Routes.access(exchange -> exchange.answerJson(200, access())));
+        routes.addAll(Routes.access(exchange -> exchange.respondJson(200, access())));
         routes.addAll(Routes.drain(drain));
         BackupEndpoint backup = new BackupEndpoint(node, metrics.backups());
-        parts.add(backup);
+        components.add(backup);
         routes.addAll(Routes.backup(backup));
         routes.addAll(Routes.audit(new AuditEndpoint(node.nodeId(), audit)));
-        routes.addAll(Routes.diagnosis(history, NodeEndpoints::threads));
+        routes.addAll(Routes.diagnostics(history, NodeEndpoints::threads));
         routes.addAll(Routes.node(
                 new NodeEndpoints(node, health, readiness, metrics.snapshots()),
                 new LogLevelEndpoint(),
@@ -253,23 +253,24 @@ final class HttpServerAssembler {
     }
 
     private AccessResponse access() {
-        return new AccessResponse(node.nodeId(), certificates.inUse(), unprotected.list(), unprotected.watchedMillis());
+        return new AccessResponse(
+                node.nodeId(), certificates.inUse(), insecureClients.list(), insecureClients.observedMillis());
     }
 
     /** The node's own, and what an operator should know though the node is well. */
     private HealthResponse health() {
-        HealthResponse own = node.health();
-        List<HealthProblem> problems = new ArrayList<>(own.problems());
+        HealthResponse nodeHealth = node.health();
+        List<HealthProblem> problems = new ArrayList<>(nodeHealth.problems());
         if (audit != null) {
             audit.problem().ifPresent(problems::add);
         }
-        failingWrites.problem().ifPresent(problems::add);
+        writeFailureDetector.problem().ifPresent(problems::add);
         problems.addAll(certificates.problems());
-        if (problems.size() == own.problems().size()) {
-            return own;
+        if (problems.size() == nodeHealth.problems().size()) {
+            return nodeHealth;
         }
-        String status = own.status().equals("healthy") ? "degraded" : own.status();
-        return HealthResponse.of(status, own.nodeId(), problems, own.votes());
+        String status = nodeHealth.status().equals("healthy") ? "degraded" : nodeHealth.status();
+        return HealthResponse.of(status, nodeHealth.nodeId(), problems, nodeHealth.votes());
     }
 
     private RequestRecorder recorder(RouteTable table) {
@@ -278,31 +279,33 @@ final class HttpServerAssembler {
                 slow,
                 config.log().access(),
                 new HttpMetrics(metrics, inFlight::count, AuthFailure.labels()),
-                metrics.tally(),
+                metrics.usage(),
                 audit,
-                failingWrites,
+                writeFailureDetector,
                 table.routes());
     }
 
     private void registerGauges() {
         NodeGauges.register(metrics, node, cluster, !config.cache().ttl().isZero());
-        metrics.gauge(MetricsCatalog.TOKEN_EXPIRY, tokens::firstExpirySeconds);
+        metrics.gauge(MetricsCatalog.TOKEN_EXPIRY, tokens::earliestExpirySeconds);
         certificates.register(metrics);
     }
 
     private static ScheduledThreadPoolExecutor timer() {
-        ThreadFactory threads = DaemonThreads.named("http-timer");
+        ThreadFactory threads = DaemonThreads.factory("http-timer");
         // After the end of the server, nobody waits for anything.
         return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private void startTimer(ConnectionLimit connections) {
-        every(SWEEP_MILLIS, inFlight::sweep);
-        every(STUCK_LOOK_MILLIS, () -> connections.closeStuck(config.limits().requestTimeout()));
-        every(STUCK_LOOK_MILLIS, connections::closeIdle);
-        every(WriteFailureDetector.INTERVAL.toMillis(), failingWrites::check);
-        every(LEADER_WATCH_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::look);
-        parts.add(() -> {
+        schedulePeriodic(SWEEP_MILLIS, inFlight::sweep);
+        schedulePeriodic(
+                CONNECTION_CHECK_MILLIS,
+                () -> connections.closeStuck(config.limits().requestTimeout()));
+        schedulePeriodic(CONNECTION_CHECK_MILLIS, connections::closeIdle);
+        schedulePeriodic(WriteFailureDetector.INTERVAL.toMillis(), writeFailureDetector::check);
+        schedulePeriodic(LEADER_POLL_MILLIS, new LeaderChangeMonitor(cluster, metrics.raft())::poll);
+        components.add(() -> {
             timer.shutdownNow();
             if (audit != null) {
                 audit.close();
@@ -310,7 +313,7 @@ final class HttpServerAssembler {
         });
     }
 
-    private void every(long millis, Runnable task) {
+    private void schedulePeriodic(long millis, Runnable task) {
         // An exception would end a periodic task for good.
         Runnable guarded = () -> {
             try {

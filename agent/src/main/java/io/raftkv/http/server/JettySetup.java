@@ -64,7 +64,7 @@ public final class JettySetup {
     }
 
     /** The same for answers that clients are slow to read. The largest of these is a page of a listing. */
-    static BodyBudget answerBudget(long requestBytesMax) {
+    static BodyBudget responseBudget(long requestBytesMax) {
         long share = Runtime.getRuntime().maxMemory() / 8;
         return new BodyBudget(Math.max(share, 4 * Math.max(requestBytesMax, ListEndpoint.PAGE_BYTES_MAX)));
     }
@@ -80,11 +80,11 @@ public final class JettySetup {
 
     /** Returns the hard limit on HTTP sockets. It leaves a quarter of the file descriptors for storage and Raft. */
     static int socketsMax(int connectionsMax, int streamsMax) {
-        long wanted = (long) connectionsMax
+        long desired = (long) connectionsMax
                 + streamsMax
                 + AdmissionControl.RESERVED_FOR_MEMBERS
                 + AdmissionControl.RESERVED_FOR_OPERATIONS;
-        return (int) Math.min(Math.min(wanted, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
+        return (int) Math.min(Math.min(desired, Integer.MAX_VALUE), openFilesMax() / 4 * 3);
     }
 
     private static long openFilesMax() {
@@ -100,7 +100,7 @@ public final class JettySetup {
                 new RawTargetConnectionFactory(configuration(config.limits().maxKeySizeBytes()));
         ConnectionFactory[] factories = tls.isEmpty()
                 ? new ConnectionFactory[] {http}
-                : withTls(tls.get(), config.tls().takesPlain(), http);
+                : withTls(tls.get(), config.tls().acceptsPlaintext(), http);
         ServerConnector connector = new ServerConnector(server, acceptors, selectors(), factories) {
             @Override
             protected SocketChannelEndPoint newEndPoint(
@@ -119,10 +119,10 @@ public final class JettySetup {
     }
 
     /** The first bytes of a connection tell whether it is TLS. If not, it goes to the factory after the detector. */
-    private static ConnectionFactory[] withTls(JettyTls tls, boolean takesPlain, ConnectionFactory http) {
+    private static ConnectionFactory[] withTls(JettyTls tls, boolean acceptsPlaintext, ConnectionFactory http) {
         ConnectionFactory detector =
                 new DetectorConnectionFactory(new SslConnectionFactory(tls.server(), http.getProtocol()));
-        return takesPlain
+        return acceptsPlaintext
                 ? new ConnectionFactory[] {detector, http}
                 : new ConnectionFactory[] {detector, new PlaintextRejectorFactory(), http};
     }

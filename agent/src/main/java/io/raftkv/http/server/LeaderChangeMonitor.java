@@ -16,18 +16,18 @@ final class LeaderChangeMonitor {
         this.metrics = metrics;
     }
 
-    void look() {
-        LeaderResponse now = cluster.leader();
-        if (now.leader().isEmpty() || now.leader().equals(leader) && now.term() == term) {
+    void poll() {
+        LeaderResponse current = cluster.leader();
+        if (current.leader().isEmpty() || current.leader().equals(leader) && current.term() == term) {
             return;
         }
         if (!leader.isEmpty()) {
             metrics.leaderChanged();
         }
-        if (now.state().equals("Leader")) {
+        if (current.state().equals("Leader")) {
             metrics.elected();
         }
-        leader = now.leader();
-        term = now.term();
+        leader = current.leader();
+        term = current.term();
     }
 }

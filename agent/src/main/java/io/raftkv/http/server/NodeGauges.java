@@ -32,9 +32,9 @@ final class NodeGauges {
 
     static void register(Metrics metrics, NodeService node, ClusterService cluster, boolean cacheExpires) {
         NodeGauges gauges = new NodeGauges(metrics, node, cluster);
-        gauges.storage(cacheExpires);
-        gauges.log();
-        gauges.raft();
+        gauges.registerStorageGauges(cacheExpires);
+        gauges.registerLogGauges();
+        gauges.registerRaftGauges();
         metrics.gauge(MetricsCatalog.DISK_STALL, () -> node.diskStall().toSeconds());
         VersionResponse version = node.version();
         metrics.gauge(
@@ -49,7 +49,7 @@ final class NodeGauges {
         return text == null || text.isEmpty() ? "unknown" : text;
     }
 
-    private void storage(boolean cacheExpires) {
+    private void registerStorageGauges(boolean cacheExpires) {
         gauge(MetricsCatalog.STORAGE_KEYS, stats -> stats.store().keyCount());
         gauge(MetricsCatalog.STORAGE_VALUE_BYTES, stats -> stats.store().dataBytes());
         gauge(MetricsCatalog.CACHE_ENTRIES, stats -> stats.cache().entries());
@@ -57,29 +57,29 @@ final class NodeGauges {
         gauge(MetricsCatalog.CACHE_BYTES, stats -> stats.cache().bytes());
         metrics.counter(
                 MetricsCatalog.CACHE_EVICTIONS,
-                () -> sample.now().cache().evictions(),
+                () -> sample.current().cache().evictions(),
                 cacheExpires ? "mixed" : "size");
         gauge(MetricsCatalog.DISK_FREE, stats -> stats.disk().freeBytes());
         gauge(MetricsCatalog.DISK_SIZE, stats -> stats.disk().totalBytes());
     }
 
-    private void log() {
+    private void registerLogGauges() {
         gauge(MetricsCatalog.WAL_SIZE, stats -> stats.wal().sizeBytes());
         gauge(MetricsCatalog.WAL_SEGMENTS, stats -> stats.wal().segments());
         gauge(MetricsCatalog.SNAPSHOT_SIZE, stats -> stats.snapshot().lastSizeBytes());
         gauge(MetricsCatalog.SNAPSHOT_LAST_INDEX, stats -> stats.snapshot().lastIndex());
         metrics.gauge(
                 MetricsCatalog.SNAPSHOT_LAST_SUCCESS,
-                () -> sample.now().snapshot().lastTimestampMillis() / 1000.0);
+                () -> sample.current().snapshot().lastTimestampMillis() / 1000.0);
     }
 
-    private void raft() {
-        gauge(MetricsCatalog.RAFT_IS_LEADER, stats -> isIn("leader", stats));
+    private void registerRaftGauges() {
+        gauge(MetricsCatalog.RAFT_IS_LEADER, stats -> stateIndicator("leader", stats));
         gauge(
                 MetricsCatalog.RAFT_HAS_LEADER,
                 stats -> known(stats.raft().leader()).equals("unknown") ? 0 : 1);
         for (String state : STATES) {
-            metrics.gauge(MetricsCatalog.RAFT_STATE, () -> isIn(state, sample.now()), state);
+            metrics.gauge(MetricsCatalog.RAFT_STATE, () -> stateIndicator(state, sample.current()), state);
         }
         gauge(MetricsCatalog.RAFT_TERM, stats -> stats.raft().term());
         gauge(MetricsCatalog.RAFT_COMMIT_INDEX, stats -> stats.raft().commitIndex());
@@ -100,7 +100,7 @@ final class NodeGauges {
         peers(MetricsCatalog.RAFT_PEER_HEARTBEAT_SECONDS, peer -> peer.heartbeatNanos() / 1e9);
     }
 
-    private static long isIn(String state, StatsResponse stats) {
+    private static long stateIndicator(String state, StatsResponse stats) {
         return stats.raft().state().toLowerCase(Locale.ROOT).equals(state) ? 1 : 0;
     }
 
@@ -108,7 +108,7 @@ final class NodeGauges {
     private void peers(MetricsCatalog metric, ToDoubleFunction<PeerStats> value) {
         metrics.perPeer(metric, () -> {
             Map<String, Double> byPeer = new TreeMap<>();
-            for (PeerStats peer : peers.now()) {
+            for (PeerStats peer : peers.current()) {
                 double known = value.applyAsDouble(peer);
                 if (!Double.isNaN(known)) {
                     byPeer.put(peer.id(), known);
@@ -123,7 +123,7 @@ final class NodeGauges {
     }
 
     private void gauge(MetricsCatalog metric, ToLongFunction<StatsResponse> value) {
-        metrics.gauge(metric, () -> value.applyAsLong(sample.now()));
+        metrics.gauge(metric, () -> value.applyAsLong(sample.current()));
     }
 
     /** Figures that are looked at once for all the gauges of one scrape. */
@@ -133,18 +133,18 @@ final class NodeGauges {
         private final Supplier<T> source;
         private final LongSupplier nanoClock;
         private T last;
-        private long takenNanos;
+        private long sampledNanos;
 
         CachedSample(Supplier<T> source, LongSupplier nanoClock) {
             this.source = source;
             this.nanoClock = nanoClock;
         }
 
-        synchronized T now() {
-            long now = nanoClock.getAsLong();
-            if (last == null || now - takenNanos > AGE_NANOS_MAX) {
+        synchronized T current() {
+            long current = nanoClock.getAsLong();
+            if (last == null || current - sampledNanos > AGE_NANOS_MAX) {
                 last = source.get();
-                takenNanos = now;
+                sampledNanos = current;
             }
             return last;
         }

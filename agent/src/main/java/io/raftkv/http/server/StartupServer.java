@@ -40,9 +40,9 @@ public final class StartupServer implements AutoCloseable {
 
     private final AgentConfig config;
     private final Optional<JettyTls> tls;
-    private final RequestIdGenerator requestIds = new RequestIdGenerator();
+    private final RequestIdGenerator requestIdGenerator = new RequestIdGenerator();
     private final AcceptedChannels accepted = new AcceptedChannels();
-    private volatile HealthResponse saying;
+    private volatile HealthResponse health;
     private Server server;
 
     /** Listens only once there is something to say. */
@@ -58,15 +58,15 @@ public final class StartupServer implements AutoCloseable {
      * @throws IOException if the port cannot be bound
      * @throws InterruptedException if the process is to end
      */
-    public void say(String status, String reason) throws IOException, InterruptedException {
-        saying = HealthResponse.of(
+    public void reportStatus(String status, String reason) throws IOException, InterruptedException {
+        health = HealthResponse.of(
                 status, config.raft().nodeId(), List.of(new HealthProblem(HealthProblem.STARTING, reason)), false);
         if (server == null) {
-            server = listening();
+            server = startServer();
         }
     }
 
-    private Server listening() throws IOException, InterruptedException {
+    private Server startServer() throws IOException, InterruptedException {
         QueuedThreadPool pool = JettySetup.threadPool();
         Server created = new Server(pool);
         try {
@@ -129,16 +129,16 @@ public final class StartupServer implements AutoCloseable {
     private final class NotReadyHandler extends Handler.Abstract.NonBlocking {
         @Override
         public boolean handle(Request request, Response response, Callback callback) throws IOException {
-            HealthResponse now = saying;
+            HealthResponse current = health;
             RawTargetConnection connection =
                     (RawTargetConnection) request.getConnectionMetaData().getConnection();
             String path = connection.target().replaceFirst("\\?.*", "");
-            String requestId = requestIds.of(request.getHeaders().get(Exchange.REQUEST_ID));
+            String requestId = requestIdGenerator.resolve(request.getHeaders().get(Exchange.REQUEST_ID));
             Object body = "/health".equals(path) || "/ready".equals(path)
-                    ? now
+                    ? current
                     : new ApiError(
-                            "this node is " + now.status() + ": "
-                                    + now.reasons().get(0),
+                            "this node is " + current.status() + ": "
+                                    + current.reasons().get(0),
                             ErrorCode.NOT_READY.name(),
                             requestId,
                             null);

@@ -12,7 +12,7 @@ public final class AgentFormats {
     private static final int PROTOCOL_VERSION = 1;
 
     /** {@code command} is an entry of the log; {@code snapshot} is what a member gets that is far behind. */
-    public static final SupportedFormats READ = new SupportedFormats(
+    public static final SupportedFormats READABLE = new SupportedFormats(
             Map.of(
                     "command",
                     CommandCodec.VERSION,
@@ -25,7 +25,7 @@ public final class AgentFormats {
             Map.of("command", 1, "snapshot", 1, "protocol", 1));
 
     /** What a cluster writes from the first key with a time to live, or the first session, on. */
-    public static final Map<String, Integer> TIMED =
+    public static final Map<String, Integer> WITH_TTL =
             Map.of("command", CommandCodec.VERSION, "snapshot", SnapshotManifest.FORMAT_VERSION);
 
     private AgentFormats() {}

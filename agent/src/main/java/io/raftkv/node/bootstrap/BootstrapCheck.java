@@ -33,29 +33,29 @@ import org.slf4j.LoggerFactory;
 final class BootstrapCheck {
     private static final Logger log = LoggerFactory.getLogger(BootstrapCheck.class);
     /** A system property, for tests: they begin many clusters, and of none can anybody know yet. */
-    private static final String WINDOW_MILLIS = "raftkv.foundingMillis";
+    private static final String WINDOW_PROPERTY = "raftkv.foundingMillis";
 
     private static final int ELECTION_TIMEOUTS = 3;
-    private static final Duration ROUND = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final AgentConfig config;
-    private final PeerClient contacts;
-    private final PeerHello mine;
+    private final PeerClient client;
+    private final PeerHello localHello;
     private final Set<String> targets;
-    private final ConcurrentHashMap<String, PeerHello> answers = new ConcurrentHashMap<>();
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final ConcurrentHashMap<String, PeerHello> responses = new ConcurrentHashMap<>();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
-    private BootstrapCheck(AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found) {
+    private BootstrapCheck(AgentConfig config, PeerClient client, String version, DataDirectoryScan inspection) {
         this.config = config;
-        this.contacts = contacts;
-        this.targets = targets(config, found);
-        this.mine = hello(config, version, found);
+        this.client = client;
+        this.targets = targets(config, inspection);
+        this.localHello = hello(config, version, inspection);
     }
 
     /** Whom to ask: {@code join_addr}, and the other members that the chosen snapshot and the log name. */
-    static Set<String> targets(AgentConfig config, DataDirectoryScan found) {
+    static Set<String> targets(AgentConfig config, DataDirectoryScan inspection) {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
-        urls.addAll(MembersOnDisk.urls(config, found));
+        urls.addAll(MembersOnDisk.urls(config, inspection));
         urls.remove(config.server().advertiseHttp());
         return urls;
     }
@@ -64,22 +64,23 @@ final class BootstrapCheck {
      * Listens even if nothing on disk shows an earlier life. A founder that lost its disk looks exactly like that, and
      * then only the group that still calls it knows better.
      */
-    static BootstrapCheckResult ask(AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found)
+    static BootstrapCheckResult check(
+            AgentConfig config, PeerClient client, String version, DataDirectoryScan inspection)
             throws IOException, InterruptedException {
-        return takesTime(config, found)
-                ? new BootstrapCheck(config, contacts, version, found)
+        return isNeeded(config, inspection)
+                ? new BootstrapCheck(config, client, version, inspection)
                         .run(config.raft().enabled())
-                : BootstrapCheckResult.nothing();
+                : BootstrapCheckResult.none();
     }
 
     /** Whether there is a port to listen on, or somebody to ask. */
-    static boolean takesTime(AgentConfig config, DataDirectoryScan found) {
-        return config.raft().enabled() || !targets(config, found).isEmpty();
+    static boolean isNeeded(AgentConfig config, DataDirectoryScan inspection) {
+        return config.raft().enabled() || !targets(config, inspection).isEmpty();
     }
 
     private BootstrapCheckResult run(boolean listens) throws IOException, InterruptedException {
         Duration window = Duration.ofMillis(Long.getLong(
-                WINDOW_MILLIS,
+                WINDOW_PROPERTY,
                 config.raft().electionTimeout().multipliedBy(ELECTION_TIMEOUTS).toMillis()));
         log.info(
                 "before bootstrapping, checking whether a cluster still counts this node as a member"
@@ -92,56 +93,56 @@ final class BootstrapCheck {
                 ? RaftPortListener.open(config.raft().raftAddr(), config.raft().tls())
                 : null) {
             while (true) {
-                BootstrapCheckResult so = heard(
-                        config, answers.values(), Optional.ofNullable(watch).flatMap(RaftPortListener::heardFrom));
-                boolean certain = so.finding() == Finding.MEMBER || so.finding() == Finding.ADDRESSED;
+                BootstrapCheckResult result = evaluate(
+                        config, responses.values(), Optional.ofNullable(watch).flatMap(RaftPortListener::sender));
+                boolean certain = result.finding() == Finding.MEMBER || result.finding() == Finding.ADDRESSED;
                 // Without a port to listen on, there is nothing to wait for but the answers.
-                boolean complete = !listens && targets.stream().allMatch(this::hasAnswered);
+                boolean complete = !listens && targets.stream().allMatch(this::hasResponded);
                 if (certain || complete || System.nanoTime() - end >= 0) {
-                    return so;
+                    return result;
                 }
-                askThoseWhoDidNotAnswer();
-                Thread.sleep(ROUND.toMillis());
+                queryPendingTargets();
+                Thread.sleep(POLL_INTERVAL.toMillis());
             }
         }
     }
 
     /** A member that is still catching up is asked again, because it may know a moment later. */
-    private boolean hasAnswered(String url) {
-        PeerHello answer = answers.get(url);
-        return answer != null && (answer.knowsYou() != null || !isLiveMember(answer));
+    private boolean hasResponded(String url) {
+        PeerHello response = responses.get(url);
+        return response != null && (response.knowsYou() != null || !isLiveMember(response));
     }
 
-    private void askThoseWhoDidNotAnswer() {
+    private void queryPendingTargets() {
         for (String url : targets) {
-            if (!hasAnswered(url) && underWay.add(url)) {
-                contacts.hello(url, mine).whenComplete((answer, failure) -> {
-                    if (answer != null) {
-                        answers.put(url, answer);
+            if (!hasResponded(url) && inFlight.add(url)) {
+                client.hello(url, localHello).whenComplete((response, failure) -> {
+                    if (response != null) {
+                        responses.put(url, response);
                     }
-                    underWay.remove(url);
+                    inFlight.remove(url);
                 });
             }
         }
     }
 
     /** @param caller who sent a Raft request to this node's port */
-    static BootstrapCheckResult heard(AgentConfig config, Collection<PeerHello> answers, Optional<String> caller) {
-        Optional<PeerHello> stranger = Optional.empty();
+    static BootstrapCheckResult evaluate(AgentConfig config, Collection<PeerHello> responses, Optional<String> caller) {
+        Optional<PeerHello> unrelated = Optional.empty();
         Optional<PeerHello> unsure = Optional.empty();
-        for (PeerHello answer : answers) {
-            if (!isLiveMember(answer)) {
+        for (PeerHello response : responses) {
+            if (!isLiveMember(response)) {
                 continue;
             }
-            if (Boolean.TRUE.equals(answer.knowsYou())) {
+            if (Boolean.TRUE.equals(response.knowsYou())) {
                 return new BootstrapCheckResult(
                         Finding.MEMBER,
-                        answer.nodeId() + " still counts this node as a member of " + answer.clusterId());
+                        response.nodeId() + " still counts this node as a member of " + response.clusterId());
             }
-            if (answer.knowsYou() == null) {
-                unsure = Optional.of(answer);
+            if (response.knowsYou() == null) {
+                unsure = Optional.of(response);
             } else {
-                stranger = Optional.of(answer);
+                unrelated = Optional.of(response);
             }
         }
         if (caller.isPresent()) {
@@ -150,29 +151,29 @@ final class BootstrapCheck {
                     "a Raft request for " + config.raft().advertiseAddr() + " came from " + caller.get()
                             + ": a cluster still counts this node as a member");
         }
-        if (stranger.isPresent()) {
-            return alive(stranger.get(), Finding.STRANGER, " and does not know this node");
+        if (unrelated.isPresent()) {
+            return liveCluster(unrelated.get(), Finding.STRANGER, " and does not know this node");
         }
-        return unsure.map(answer -> alive(answer, Finding.UNSURE, " and is still loading its member list"))
-                .orElseGet(BootstrapCheckResult::nothing);
+        return unsure.map(response -> liveCluster(response, Finding.UNSURE, " and is still loading its member list"))
+                .orElseGet(BootstrapCheckResult::none);
     }
 
-    private static BootstrapCheckResult alive(PeerHello who, Finding finding, String whatItKnows) {
-        return new BootstrapCheckResult(
-                finding, who.nodeId() + " is alive in cluster " + who.clusterId() + whatItKnows);
+    private static BootstrapCheckResult liveCluster(PeerHello peer, Finding finding, String detail) {
+        return new BootstrapCheckResult(finding, peer.nodeId() + " is alive in cluster " + peer.clusterId() + detail);
     }
 
     /** A node that is waiting to join, or that was removed, cannot speak for a cluster. */
-    private static boolean isLiveMember(PeerHello answer) {
-        return answer.nodeId() != null
-                && answer.clusterId() != null
-                && !answer.clusterId().isEmpty()
-                && !Boolean.TRUE.equals(answer.removed());
+    private static boolean isLiveMember(PeerHello response) {
+        return response.nodeId() != null
+                && response.clusterId() != null
+                && !response.clusterId().isEmpty()
+                && !Boolean.TRUE.equals(response.removed());
     }
 
     /** Only a question, not the hello of a member: this node has no life yet that others could record. */
-    static PeerHello hello(AgentConfig config, String version, DataDirectoryScan found) {
-        String clusterId = found.snapshot()
+    static PeerHello hello(AgentConfig config, String version, DataDirectoryScan inspection) {
+        String clusterId = inspection
+                .snapshot()
                 .map(snapshot -> snapshot.manifest().clusterId().toString())
                 .orElse("");
         NodeDescription node = new NodeDescription(
@@ -182,8 +183,8 @@ final class BootstrapCheck {
                 null,
                 0,
                 version,
-                AgentFormats.READ);
-        return PeerHello.question(node, clusterId, 0, 0);
+                AgentFormats.READABLE);
+        return PeerHello.probe(node, clusterId, 0, 0);
     }
 
     /**
@@ -196,14 +197,14 @@ final class BootstrapCheck {
 
         private final ServerSocket server;
         private final TlsConfig tls;
-        private final AtomicReference<String> heardFrom = new AtomicReference<>();
+        private final AtomicReference<String> sender = new AtomicReference<>();
         private final Thread thread;
         private volatile boolean closed;
 
         private RaftPortListener(ServerSocket server, TlsConfig tls) {
             this.server = server;
             this.tls = tls;
-            this.thread = DaemonThreads.of("raftkv-founding-watch", this::listen);
+            this.thread = DaemonThreads.create("raftkv-founding-watch", this::listen);
         }
 
         /** @throws IOException if the port cannot be bound */
@@ -228,8 +229,8 @@ final class BootstrapCheck {
         }
 
         /** Address of whoever sent a Raft request, for people. */
-        Optional<String> heardFrom() {
-            return Optional.ofNullable(heardFrom.get());
+        Optional<String> sender() {
+            return Optional.ofNullable(sender.get());
         }
 
         /** Stops listening; the port is free when this returns. */
@@ -247,27 +248,27 @@ final class BootstrapCheck {
         }
 
         private void listen() {
-            while (!closed && heardFrom.get() == null) {
+            while (!closed && sender.get() == null) {
                 try (Socket connection = server.accept()) {
                     connection.setSoTimeout(READ_MILLIS);
-                    if (isRequest(beginning(connection))) {
-                        heardFrom.set(connection.getInetAddress().getHostAddress());
+                    if (isRequest(firstBytes(connection))) {
+                        sender.set(connection.getInetAddress().getHostAddress());
                     }
-                } catch (IOException nobodyOrHungUp) {
+                } catch (IOException timedOutOrClosed) {
                     // Nobody connected, or the caller sent no complete request. If the port is gone, the loop ends.
                     continue;
                 }
             }
         }
 
-        private boolean isRequest(byte[] beginning) {
-            return tls.enabled() && RaftTrafficClassifier.isRequest(beginning, true)
-                    || tls.takesPlain() && RaftTrafficClassifier.isRequest(beginning, false);
+        private boolean isRequest(byte[] firstBytes) {
+            return tls.enabled() && RaftTrafficClassifier.isRequest(firstBytes, true)
+                    || tls.acceptsPlaintext() && RaftTrafficClassifier.isRequest(firstBytes, false);
         }
 
         /** A request may be shorter than the bytes we want to see, and its sender then waits for an answer. */
-        private static byte[] beginning(Socket connection) throws IOException {
-            byte[] read = new byte[RaftTrafficClassifier.TELLING_BYTES];
+        private static byte[] firstBytes(Socket connection) throws IOException {
+            byte[] read = new byte[RaftTrafficClassifier.PREFIX_BYTES];
             int length = 0;
             try {
                 while (length < read.length) {
@@ -277,7 +278,7 @@ final class BootstrapCheck {
                     }
                     length += more;
                 }
-            } catch (SocketTimeoutException thatWasAll) {
+            } catch (SocketTimeoutException timeout) {
                 return Arrays.copyOf(read, length);
             }
             return Arrays.copyOf(read, length);

@@ -26,7 +26,7 @@ record BootstrapCheckResult(Finding finding, String text) {
         MEMBER
     }
 
-    static BootstrapCheckResult nothing() {
+    static BootstrapCheckResult none() {
         return new BootstrapCheckResult(Finding.NOTHING, "");
     }
 }

@@ -19,30 +19,30 @@ import org.slf4j.LoggerFactory;
 /** Asks members to let this node join, until one of them says yes or no. */
 final class ClusterJoiner {
     private static final Logger log = LoggerFactory.getLogger(ClusterJoiner.class);
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
     /** Those who start together with their founder wait for it: it listens for three election timeouts first. */
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
-    private final StartupContext given;
+    private final StartupContext context;
     private final Optional<UUID> formerCluster;
-    private final AtomicFile memory;
-    private String lastObstacle = "no member has responded yet";
+    private final AtomicFile instanceIdFile;
+    private String lastFailure = "no member has responded yet";
 
     /**
      * @param formerCluster the cluster whose data is in the directory; another cluster must not accept this node as a
      * member
      */
-    ClusterJoiner(StartupContext given, Optional<UUID> formerCluster) {
-        this.given = given;
+    ClusterJoiner(StartupContext context, Optional<UUID> formerCluster) {
+        this.context = context;
         this.formerCluster = formerCluster;
-        this.memory = new AtomicFile(given.disk(), given.directory().joining());
+        this.instanceIdFile = new AtomicFile(context.disk(), context.directory().joining());
     }
 
-    AcceptedJoin ask(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
+    AcceptedJoin join(Collection<String> urls) throws StartRefusedException, IOException, InterruptedException {
         String instanceId = instanceId();
-        AgentConfig config = given.config();
+        AgentConfig config = context.config();
         JoinRequest request = new JoinRequest(
                 config.raft().nodeId(),
                 config.raft().advertiseAddr(),
@@ -50,36 +50,38 @@ final class ClusterJoiner {
                 true,
                 instanceId,
                 null,
-                given.version(),
+                context.version(),
                 null,
                 formerCluster.map(UUID::toString).orElse(null),
-                AgentFormats.READ);
-        Duration pause = PAUSE;
+                AgentFormats.READABLE);
+        Duration backoff = INITIAL_BACKOFF;
         while (true) {
-            given.waiting()
-                    .on(StartupWaitState.JOINING, "trying to join through " + urls + "; last problem: " + lastObstacle);
+            context.waiting()
+                    .onWaiting(
+                            StartupWaitState.JOINING,
+                            "trying to join through " + urls + "; last problem: " + lastFailure);
             for (String url : List.copyOf(urls)) {
-                JoinOutcome answer = answer(url, request);
-                if (answer instanceof JoinOutcome.Accepted accepted) {
+                JoinOutcome attempt = attempt(url, request);
+                if (attempt instanceof JoinOutcome.Accepted accepted) {
                     return new AcceptedJoin(accepted.response(), instanceId);
                 }
-                if (answer instanceof JoinOutcome.Refused refused) {
-                    String[] answered = refused.reason().split("\\. Remedy: ", 2);
+                if (attempt instanceof JoinOutcome.Refused refused) {
+                    String[] parts = refused.reason().split("\\. Remedy: ", 2);
                     throw new StartRefusedException(
                             "the cluster at " + url + " rejected the join request from "
-                                    + config.raft().nodeId() + ": " + answered[0],
-                            (answered.length > 1 ? answered[1] : "follow the advice in that response")
+                                    + config.raft().nodeId() + ": " + parts[0],
+                            (parts.length > 1 ? parts[1] : "follow the advice in that response")
                                     + "; then start this node again. Nothing was changed here");
                 }
             }
-            Thread.sleep(pause.toMillis());
-            pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+            Thread.sleep(backoff.toMillis());
+            backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
         }
     }
 
     /** Forgets the instance id. From now on it is in {@code raft/identity}, or nowhere. */
-    void forget() throws IOException {
-        memory.delete();
+    void deleteInstanceIdFile() throws IOException {
+        instanceIdFile.delete();
     }
 
     /**
@@ -87,34 +89,34 @@ final class ClusterJoiner {
      * id for a disk that was emptied.
      */
     private String instanceId() throws IOException {
-        var remembered = memory.read();
-        if (remembered.isPresent()) {
+        var stored = instanceIdFile.read();
+        if (stored.isPresent()) {
             try {
-                return UUID.fromString(new String(remembered.get(), StandardCharsets.US_ASCII).strip())
+                return UUID.fromString(new String(stored.get(), StandardCharsets.US_ASCII).strip())
                         .toString();
-            } catch (IllegalArgumentException damaged) {
-                log.warn("cannot read the instance ID of an earlier attempt to join path={}", memory.path());
+            } catch (IllegalArgumentException corrupt) {
+                log.warn("cannot read the instance ID of an earlier attempt to join path={}", instanceIdFile.path());
             }
         }
-        String instanceId = given.environment().newId().toString();
-        memory.write((instanceId + "\n").getBytes(StandardCharsets.US_ASCII));
+        String instanceId = context.environment().newId().toString();
+        instanceIdFile.write((instanceId + "\n").getBytes(StandardCharsets.US_ASCII));
         return instanceId;
     }
 
     /** @return {@code null} for no answer that counts */
-    private JoinOutcome answer(String url, JoinRequest request) throws InterruptedException {
+    private JoinOutcome attempt(String url, JoinRequest request) throws InterruptedException {
         try {
-            return given.contacts().join(url, request).get(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            return context.contacts().join(url, request).get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            obstacle(url, e.getCause().getMessage());
+            recordFailure(url, e.getCause().getMessage());
         } catch (TimeoutException e) {
-            obstacle(url, "no response");
+            recordFailure(url, "no response");
         }
         return null;
     }
 
-    private void obstacle(String url, String reason) {
+    private void recordFailure(String url, String reason) {
         log.info("cannot join yet, will retry url={} reason=\"{}\"", url, reason);
-        lastObstacle = url + ": " + reason;
+        lastFailure = url + ": " + reason;
     }
 }

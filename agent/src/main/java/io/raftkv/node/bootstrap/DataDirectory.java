@@ -13,14 +13,14 @@ import java.util.Optional;
 record DataDirectory(Path path) {
     private static final String LOG_SUFFIX = ".wal";
     private static final String SPARE_SUFFIX = ".spare";
-    private static final String MOVED_AWAY = ".backup.";
+    private static final String BACKUP_INFIX = ".backup.";
 
     Path raft() {
         return path.resolve("raft");
     }
 
     /** Where {@code raft/} is built before it is renamed. If it exists at a start, it is unfinished. */
-    Path raftInPreparation() {
+    Path raftStaging() {
         return path.resolve("raft.preparing");
     }
 
@@ -41,7 +41,7 @@ record DataDirectory(Path path) {
      * Exists while a restore moves files out of or into a data directory that is a mount point and cannot be renamed.
      * What is in it belongs into this directory.
      */
-    Path halfMoved() {
+    Path moveInProgress() {
         return setAside().resolve("moving");
     }
 
@@ -60,14 +60,14 @@ record DataDirectory(Path path) {
      * The newest directory that has data and a name such as {@code raftkv.backup.<time>}, which a restore gives to the
      * data that it replaces. It is next to this directory or in its {@code set-aside/}.
      */
-    Optional<Path> movedAway(Disk disk) throws IOException {
-        Path here = path.toAbsolutePath().normalize();
-        String prefix = here.getFileName() + MOVED_AWAY;
-        List<Path> candidates = new ArrayList<>(siblings(disk, here));
+    Optional<Path> findSetAsideData(Disk disk) throws IOException {
+        Path absolute = path.toAbsolutePath().normalize();
+        String prefix = absolute.getFileName() + BACKUP_INFIX;
+        List<Path> candidates = new ArrayList<>(siblings(disk, absolute));
         candidates.addAll(disk.list(setAside()));
         candidates.sort(Comparator.comparing(Path::getFileName).reversed()); // they end with a time
         for (Path candidate : candidates) {
-            if (candidate.getFileName().toString().startsWith(prefix) && holdsData(disk, candidate)) {
+            if (candidate.getFileName().toString().startsWith(prefix) && containsData(disk, candidate)) {
                 return Optional.of(candidate);
             }
         }
@@ -75,22 +75,22 @@ record DataDirectory(Path path) {
     }
 
     /** The parent directory belongs to others, who may not let the agent read it. */
-    private static List<Path> siblings(Disk disk, Path here) throws IOException {
+    private static List<Path> siblings(Disk disk, Path absolute) throws IOException {
         try {
-            return disk.list(here.getParent());
-        } catch (AccessDeniedException notOurs) {
+            return disk.list(absolute.getParent());
+        } catch (AccessDeniedException denied) {
             return List.of();
         }
     }
 
-    private static boolean holdsData(Disk disk, Path directory) throws IOException {
+    private static boolean containsData(Disk disk, Path directory) throws IOException {
         DataDirectory moved = new DataDirectory(directory);
         try {
             return disk.isDirectory(directory)
                     && (disk.exists(moved.raft())
                             || !disk.list(moved.snapshots()).isEmpty()
                             || moved.hasLog(disk));
-        } catch (AccessDeniedException closed) {
+        } catch (AccessDeniedException denied) {
             return true; // nobody closes an empty directory
         }
     }

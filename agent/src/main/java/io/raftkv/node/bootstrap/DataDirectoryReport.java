@@ -58,26 +58,28 @@ public record DataDirectoryReport(
 
     private static DataDirectoryReport of(Disk disk, Path dataDirectory, SnapshotStore store) throws IOException {
         DataDirectory directory = new DataDirectory(dataDirectory);
-        return of(directory, store.found(), DataDirectoryScan.of(disk, directory, store, Optional.empty()));
+        return of(directory, store.candidates(), DataDirectoryScan.of(disk, directory, store, Optional.empty()));
     }
 
-    static DataDirectoryReport of(DataDirectory directory, List<SnapshotCandidate> snapshots, DataDirectoryScan found) {
-        Optional<SnapshotManifest> manifest = found.snapshot().map(PublishedSnapshot::manifest);
+    static DataDirectoryReport of(
+            DataDirectory directory, List<SnapshotCandidate> snapshots, DataDirectoryScan inspected) {
+        Optional<SnapshotManifest> manifest = inspected.snapshot().map(PublishedSnapshot::manifest);
         return new DataDirectoryReport(
                 directory.path(),
-                found.files().raftText(),
-                found.identity(),
-                found.termAndVote(),
-                found.snapshot(),
+                inspected.files().raftText(),
+                inspected.identity(),
+                inspected.termAndVote(),
+                inspected.snapshot(),
                 snapshots,
-                usable(snapshots, found),
-                found.log().map(WalSummary::report),
-                found.log().map(WalSummary::termFrom).orElseGet(TreeMap::new),
-                found.identity().map(identity -> StoredMembership.of(identity, found.log(), manifest)),
-                found.identity()
-                        .map(identity -> StoredMembership.isLoneVoter(identity, found.log(), manifest))
+                usable(snapshots, inspected),
+                inspected.log().map(WalSummary::report),
+                inspected.log().map(WalSummary::termStarts).orElseGet(TreeMap::new),
+                inspected.identity().map(identity -> StoredMembership.of(identity, inspected.log(), manifest)),
+                inspected
+                        .identity()
+                        .map(identity -> StoredMembership.isSoleVoter(identity, inspected.log(), manifest))
                         .orElse(false),
-                refusal(found));
+                refusal(inspected));
     }
 
     /** Taken from the first of these that names it: identity, snapshot, log. */
@@ -89,17 +91,18 @@ public record DataDirectoryReport(
     }
 
     /** Whether the next start would use it. */
-    public boolean isChosen(SnapshotCandidate found) {
-        return chosen.filter(snapshot -> snapshot.directory().equals(found.directory()))
+    public boolean isChosen(SnapshotCandidate inspected) {
+        return chosen.filter(snapshot -> snapshot.directory().equals(inspected.directory()))
                 .isPresent();
     }
 
-    private static List<PublishedSnapshot> usable(List<SnapshotCandidate> snapshots, DataDirectoryScan found) {
+    private static List<PublishedSnapshot> usable(List<SnapshotCandidate> snapshots, DataDirectoryScan inspected) {
         List<PublishedSnapshot> usable = new ArrayList<>();
         for (SnapshotCandidate candidate : snapshots) {
-            boolean own = found.identity()
-                    .map(identity -> StartupSnapshotSelector.isUsableFor(identity, found.log(), candidate))
-                    .orElseGet(() -> continuedBy(found.log(), candidate));
+            boolean own = inspected
+                    .identity()
+                    .map(identity -> StartupSnapshotSelector.isUsableFor(identity, inspected.log(), candidate))
+                    .orElseGet(() -> continuedBy(inspected.log(), candidate));
             if (own) {
                 usable.add(candidate.snapshot().orElseThrow());
             }
@@ -109,16 +112,17 @@ public record DataDirectoryReport(
 
     private static boolean continuedBy(Optional<WalSummary> log, SnapshotCandidate candidate) {
         return candidate.isUsable()
-                && log.map(facts ->
-                                facts.fits(candidate.snapshot().orElseThrow().manifest()) == WalContinuity.CONTINUES)
+                && log.map(facts -> facts.continuityWith(
+                                        candidate.snapshot().orElseThrow().manifest())
+                                == WalContinuity.CONTINUES)
                         .orElse(true);
     }
 
     /** As for a start that is told neither to found nor to join: only the files count. */
-    private static Optional<StartRefusedException> refusal(DataDirectoryScan found) {
-        String nodeId = found.identity().map(StoredIdentity::nodeId).orElse("NODE");
+    private static Optional<StartRefusedException> refusal(DataDirectoryScan inspected) {
+        String nodeId = inspected.identity().map(StoredIdentity::nodeId).orElse("NODE");
         StartDecision decision = StartRules.decide(
-                found.files(), new StartSettings(true, false, true), BootstrapCheckResult.nothing(), nodeId);
+                inspected.files(), new StartSettings(true, false, true), BootstrapCheckResult.none(), nodeId);
         return decision instanceof StartDecision.Refuse refuse
                 ? Optional.of(new StartRefusedException(refuse.reason(), refuse.remedy()))
                 : Optional.empty();

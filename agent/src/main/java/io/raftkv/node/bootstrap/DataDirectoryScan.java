@@ -31,8 +31,8 @@ record DataDirectoryScan(
         Optional<PublishedSnapshot> snapshot,
         List<SnapshotCandidate> otherSnapshots,
         Optional<WalSummary> log) {
-    DataDirectoryScan with(StoredIdentity raised) {
-        return new DataDirectoryScan(files, Optional.of(raised), termAndVote, snapshot, otherSnapshots, log);
+    DataDirectoryScan withIdentity(StoredIdentity updated) {
+        return new DataDirectoryScan(files, Optional.of(updated), termAndVote, snapshot, otherSnapshots, log);
     }
 
     /** The highest epoch that anything on this disk belongs to or has heard of. */
@@ -71,31 +71,32 @@ record DataDirectoryScan(
                 Math.max(written, ofSnapshot), log.map(WalSummary::lastTerm).orElse(0L));
     }
 
-    /** @param now what this node is configured to be; empty for the same as at its last start */
-    static DataDirectoryScan of(Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> now)
+    /** @param raftConfig what this node is configured to be; empty for the same as at its last start */
+    static DataDirectoryScan of(
+            Disk disk, DataDirectory directory, SnapshotStore store, Optional<RaftConfig> raftConfig)
             throws IOException {
         RaftDirScan raft = RaftDirScan.of(disk, directory);
         Optional<WalSummary> log =
                 directory.hasLog(disk) ? Optional.of(WalSummary.scan(disk, directory.path())) : Optional.empty();
         SnapshotSelection choice = StartupSnapshotSelector.choose(store, raft.identity, log);
         Optional<SnapshotManifest> manifest = choice.chosen().map(PublishedSnapshot::manifest);
-        IdentityChange situation = raft.identity
-                .flatMap(identity -> now.map(configured -> situation(identity, configured, log, manifest)))
+        IdentityChange identityChange = raft.identity
+                .flatMap(identity -> raftConfig.map(configured -> identityChange(identity, configured, log, manifest)))
                 .orElse(IdentityChange.UNCHANGED);
         DataDirectoryStatus files = new DataDirectoryStatus(
                 raft.found,
-                raft.text(now, situation),
+                raft.text(raftConfig, identityChange),
                 wal(log, manifest, raft.identity),
-                log.map(WalSummary::text).orElse("no *.wal"),
-                StartupSnapshotSelector.found(choice, raft.identity.isPresent(), store.strangers()),
-                StartupSnapshotSelector.text(choice, store.strangers()),
-                situation,
+                log.map(WalSummary::describe).orElse("no *.wal"),
+                StartupSnapshotSelector.classify(choice, raft.identity.isPresent(), store.unexpectedFiles()),
+                StartupSnapshotSelector.describe(choice, store.unexpectedFiles()),
+                identityChange,
                 raft.found == RaftDirStatus.ABSENT
                                 && log.isEmpty()
                                 && choice.chosen().isEmpty()
-                        ? directory.movedAway(disk)
+                        ? directory.findSetAsideData(disk)
                         : Optional.empty(),
-                disk.exists(directory.halfMoved()),
+                disk.exists(directory.moveInProgress()),
                 raft.found == RaftDirStatus.ABSENT && disk.exists(directory.joining()));
         return new DataDirectoryScan(files, raft.identity, raft.termAndVote, choice.chosen(), choice.others(), log);
     }
@@ -111,49 +112,52 @@ record DataDirectoryScan(
             try {
                 identity = new IdentityFile(disk, directory.raft()).read();
             } catch (CorruptIdentityException e) {
-                return damaged(e.getMessage());
+                return corrupt(e.getMessage());
             }
             if (identity.isEmpty()) {
-                return damaged("raft/" + IdentityFile.FILE_NAME + " is missing");
+                return corrupt("raft/" + IdentityFile.FILE_NAME + " is missing");
             }
             TermReadResult reading = new JraftFiles(disk, directory.raft()).readTermAndVote();
             if (reading instanceof TermReadResult.Whole whole) {
                 return new RaftDirScan(RaftDirStatus.WHOLE, "", identity, Optional.of(whole.value()));
             }
-            return damaged(
+            return corrupt(
                     reading instanceof TermReadResult.Damaged bad ? bad.reason() : "its term and vote are missing");
         }
 
-        private static RaftDirScan damaged(String problem) {
+        private static RaftDirScan corrupt(String problem) {
             return new RaftDirScan(RaftDirStatus.DAMAGED, problem, Optional.empty(), Optional.empty());
         }
 
-        String text(Optional<RaftConfig> configured, IdentityChange situation) {
+        String text(Optional<RaftConfig> configured, IdentityChange identityChange) {
             if (identity.isEmpty()) {
                 return problem;
             }
-            StoredIdentity was = identity.get();
-            String who =
-                    was.nodeId() + " at " + was.address() + " of cluster " + was.clusterId() + " epoch " + was.epoch();
-            if (situation == IdentityChange.UNCHANGED) {
-                return who;
+            StoredIdentity stored = identity.get();
+            String description = stored.nodeId() + " at " + stored.address() + " of cluster " + stored.clusterId()
+                    + " epoch " + stored.epoch();
+            if (identityChange == IdentityChange.UNCHANGED) {
+                return description;
             }
-            RaftConfig now = configured.orElseThrow();
-            return "this data directory is " + who + (was.raftEnabled() ? "" : " (raft.enabled: false)")
-                    + ", but the configuration says " + now.nodeId() + " at " + now.advertiseAddr()
-                    + (now.enabled() ? "" : " (raft.enabled: false)");
+            RaftConfig raftConfig = configured.orElseThrow();
+            return "this data directory is " + description + (stored.raftEnabled() ? "" : " (raft.enabled: false)")
+                    + ", but the configuration says " + raftConfig.nodeId() + " at " + raftConfig.advertiseAddr()
+                    + (raftConfig.enabled() ? "" : " (raft.enabled: false)");
         }
     }
 
-    private static IdentityChange situation(
-            StoredIdentity was, RaftConfig now, Optional<WalSummary> log, Optional<SnapshotManifest> manifest) {
-        boolean same = was.raftEnabled() == now.enabled()
-                && was.address().equals(now.advertiseAddr())
-                && was.nodeId().equals(now.nodeId());
-        if (same || was.fence() != null) {
+    private static IdentityChange identityChange(
+            StoredIdentity stored,
+            RaftConfig raftConfig,
+            Optional<WalSummary> log,
+            Optional<SnapshotManifest> manifest) {
+        boolean same = stored.raftEnabled() == raftConfig.enabled()
+                && stored.address().equals(raftConfig.advertiseAddr())
+                && stored.nodeId().equals(raftConfig.nodeId());
+        if (same || stored.fence() != null) {
             return IdentityChange.UNCHANGED;
         }
-        return StoredMembership.isLoneVoter(was, log, manifest)
+        return StoredMembership.isSoleVoter(stored, log, manifest)
                 ? IdentityChange.CHANGED_ALONE
                 : IdentityChange.CHANGED_AMONG_OTHERS;
     }
@@ -163,9 +167,9 @@ record DataDirectoryScan(
         if (log.isEmpty()) {
             return WalFilesStatus.ABSENT;
         }
-        WalContinuity fit = manifest.map(log.get()::fits)
-                .orElseGet(() -> log.get().fitsNothing(member.map(StoredIdentity::clusterId)));
-        return switch (fit) {
+        WalContinuity walContinuity = manifest.map(log.get()::continuityWith)
+                .orElseGet(() -> log.get().continuityWithoutSnapshot(member.map(StoredIdentity::clusterId)));
+        return switch (walContinuity) {
             case CONTINUES -> WalFilesStatus.CONTIGUOUS;
             // A member's log may end before its own snapshot, because a committed entry need not have reached this disk
             // first.

@@ -30,7 +30,7 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /** Locks nothing: for a directory that no other process can reach. */
-    static DirectoryLock unneeded() {
+    static DirectoryLock noOp() {
         return new DirectoryLock(null);
     }
 
@@ -42,7 +42,7 @@ public final class DirectoryLock implements AutoCloseable {
     public static DirectoryLock acquire(Path dataDirectory) throws StartRefusedException {
         try {
             new LocalDisk().createDirectories(dataDirectory);
-            return locked(dataDirectory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return openAndLock(dataDirectory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
                     "cannot write to the data directory " + dataDirectory + ": " + e,
@@ -63,17 +63,17 @@ public final class DirectoryLock implements AutoCloseable {
      */
     public static DirectoryLock share(Path dataDirectory) throws DirectoryInUseException, IOException {
         try {
-            return locked(dataDirectory, true, StandardOpenOption.READ);
+            return openAndLock(dataDirectory, true, StandardOpenOption.READ);
         } catch (NoSuchFileException neverUsed) {
             return new DirectoryLock(null);
         }
     }
 
-    private static DirectoryLock locked(Path dataDirectory, boolean shared, OpenOption... options)
+    private static DirectoryLock openAndLock(Path dataDirectory, boolean shared, OpenOption... options)
             throws DirectoryInUseException, IOException {
         Path file = dataDirectory.resolve(FILE_NAME);
         FileChannel channel = FileChannel.open(file, options);
-        if (isLocked(channel, shared)) {
+        if (tryLock(channel, shared)) {
             return new DirectoryLock(channel);
         }
         Optional<Long> holder = LockHolder.of(file);
@@ -81,7 +81,7 @@ public final class DirectoryLock implements AutoCloseable {
         throw new DirectoryInUseException(dataDirectory, holder);
     }
 
-    private static boolean isLocked(FileChannel channel, boolean shared) throws IOException {
+    private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
         try {
             FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
             return lock != null;
@@ -117,7 +117,7 @@ public final class DirectoryLock implements AutoCloseable {
                         return Optional.of(Long.parseLong(fields.get(PID))).filter(pid -> pid > 0);
                     }
                 }
-            } catch (IOException | RuntimeException notTold) {
+            } catch (IOException | RuntimeException unavailable) {
                 return Optional.empty();
             }
             return Optional.empty();

@@ -14,15 +14,15 @@ record EpochTransition(StoredIdentity next, long term) {
 
     /** @param now an epoch is the second in which it was opened, see {@link Epochs} */
     static EpochTransition of(
-            DataDirectoryScan found, String nodeId, String address, boolean raftEnabled, Instant now) {
-        StoredIdentity was = found.identity().orElseThrow();
-        long epoch = Epochs.next(Math.max(was.epoch(), found.highestEpoch()), now);
+            DataDirectoryScan inspection, String nodeId, String address, boolean raftEnabled, Instant now) {
+        StoredIdentity previous = inspection.identity().orElseThrow();
+        long epoch = Epochs.next(Math.max(previous.epoch(), inspection.highestEpoch()), now);
         StoredIdentity next =
-                was.refounded(nodeId, address, raftEnabled, new BootstrapRecord(epoch, found.lastIndex()));
+                previous.withNewEpoch(nodeId, address, raftEnabled, new BootstrapRecord(epoch, inspection.lastIndex()));
         // The vote in the old group means nothing to the new one. The term is above every term in which this node
         // voted: if the power fails before the identity is written, the old group must not get a second vote in the
         // same term.
-        return new EpochTransition(next, found.highestTerm() + 1);
+        return new EpochTransition(next, inspection.highestTerm() + 1);
     }
 
     /** Durable when this returns. The identity is written last, because it is what makes the change effective. */

@@ -12,7 +12,7 @@ public enum FenceReason {
     OTHER_INSTANCE;
 
     /** Whether such a node must not start at all, because it may have lost what it acknowledged. */
-    public boolean isDisowned() {
+    public boolean preventsStartup() {
         return this == OLD_COPY || this == OTHER_INSTANCE;
     }
 }

@@ -6,12 +6,12 @@ import java.util.List;
 /** Remembers, over restarts, why this data directory must stay silent. Everything is durable when a call returns. */
 public interface FenceStore {
     /** For good, until the data directory is emptied. */
-    void fence(FenceReason kind, long byEpoch, String toldBy) throws IOException;
+    void saveFence(FenceReason kind, long byEpoch, String reportedBy) throws IOException;
 
     /**
      * Until it is clear what became of them.
      *
      * @param members all that are seen in a higher epoch now, instead of those remembered so far
      */
-    void ahead(List<HigherEpochMember> members) throws IOException;
+    void saveSuspension(List<HigherEpochMember> members) throws IOException;
 }

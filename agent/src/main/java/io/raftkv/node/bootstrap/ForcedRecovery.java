@@ -21,23 +21,23 @@ import java.util.Optional;
 public final class ForcedRecovery {
     private final Disk disk;
     private final DataDirectory directory;
-    private final DataDirectoryReport reading;
-    private final Optional<EpochTransition> refounding;
-    private final LogPosition last;
+    private final DataDirectoryReport report;
+    private final Optional<EpochTransition> transition;
+    private final LogPosition lastPosition;
     private final Instant now;
 
     private ForcedRecovery(
             Disk disk,
             DataDirectory directory,
-            DataDirectoryReport reading,
-            Optional<EpochTransition> refounding,
-            LogPosition last,
+            DataDirectoryReport report,
+            Optional<EpochTransition> transition,
+            LogPosition lastPosition,
             Instant now) {
         this.disk = disk;
         this.directory = directory;
-        this.reading = reading;
-        this.refounding = refounding;
-        this.last = last;
+        this.report = report;
+        this.transition = transition;
+        this.lastPosition = lastPosition;
         this.now = now;
     }
 
@@ -50,37 +50,39 @@ public final class ForcedRecovery {
             throws StartRefusedException, IOException {
         DataDirectory directory = new DataDirectory(dataDirectory);
         SnapshotStore store = new SnapshotStore(disk, dataDirectory);
-        DataDirectoryScan found = DataDirectoryScan.of(disk, directory, store, Optional.empty());
-        DataDirectoryReport reading = DataDirectoryReport.of(directory, store.found(), found);
-        requireMember(reading);
-        LogPosition last = last(found);
-        StoredIdentity was = found.identity().orElseThrow();
-        requireNotFenced(was);
-        if (reading.isLoneVoter()) {
-            return new ForcedRecovery(disk, directory, reading, Optional.empty(), last, now);
+        DataDirectoryScan inspection = DataDirectoryScan.of(disk, directory, store, Optional.empty());
+        DataDirectoryReport report = DataDirectoryReport.of(directory, store.candidates(), inspection);
+        requireMember(report);
+        LogPosition lastPosition = lastPosition(inspection);
+        StoredIdentity previous = inspection.identity().orElseThrow();
+        requireNotFenced(previous);
+        if (report.isLoneVoter()) {
+            return new ForcedRecovery(disk, directory, report, Optional.empty(), lastPosition, now);
         }
-        if (last.index() == 0) {
+        if (lastPosition.index() == 0) {
             throw new StartRefusedException(
-                    was.nodeId() + " has neither a snapshot nor log entries, so the recovered cluster would be empty",
+                    previous.nodeId()
+                            + " has neither a snapshot nor log entries, so the recovered cluster would be empty",
                     "recover the member with the newest data; raftkv-agent offline inspect shows each"
                             + " member's last index");
         }
-        EpochTransition refounding = EpochTransition.of(found, was.nodeId(), was.address(), was.raftEnabled(), now);
-        return new ForcedRecovery(disk, directory, reading, Optional.of(refounding), last, now);
+        EpochTransition transition =
+                EpochTransition.of(inspection, previous.nodeId(), previous.address(), previous.raftEnabled(), now);
+        return new ForcedRecovery(disk, directory, report, Optional.of(transition), lastPosition, now);
     }
 
-    public DataDirectoryReport reading() {
-        return reading;
+    public DataDirectoryReport report() {
+        return report;
     }
 
     /** The last entry in snapshot and log: the state that the new epoch starts with. */
-    public LogPosition last() {
-        return last;
+    public LogPosition lastPosition() {
+        return lastPosition;
     }
 
     /** The epoch that is opened; empty when this node is already the only voter and there is nothing to do. */
     public Optional<Long> newEpoch() {
-        return refounding.map(opened -> opened.next().epoch());
+        return transition.map(opened -> opened.next().epoch());
     }
 
     /**
@@ -89,44 +91,46 @@ public final class ForcedRecovery {
      * @return where the replaced files are kept
      * @throws IOException if the disk failed; run it again once the disk works
      */
-    public Path carryOut() throws IOException {
-        EpochTransition decided = refounding.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
-        Path kept = new Quarantine(disk, directory, now)
+    public Path execute() throws IOException {
+        EpochTransition decided = transition.orElseThrow(() -> new IllegalStateException("there is nothing to do"));
+        Path backupDir = new Quarantine(disk, directory, now)
                 .copy(List.of(
                         directory.raft().resolve(IdentityFile.FILE_NAME),
                         directory.raft().resolve(TermAndVoteFile.FILE_NAME)));
         decided.write(disk, directory);
-        return kept;
+        return backupDir;
     }
 
-    private static void requireMember(DataDirectoryReport reading) throws StartRefusedException {
-        if (reading.refusal().isPresent()) {
+    private static void requireMember(DataDirectoryReport report) throws StartRefusedException {
+        if (report.refusal().isPresent()) {
             throw new StartRefusedException(
                     "this node would not start, so the cluster cannot continue from it: "
-                            + reading.refusal().get().reason(),
+                            + report.refusal().get().reason(),
                     "recover another member. If there is none, restore a backup, or bootstrap a new"
                             + " epoch from the intact data here: move raft/ away and start with raft.bootstrap:"
                             + " true (rules 3 and 7 of start-rules.md in the documentation of raftkv-agent)");
         }
-        if (reading.identity().isEmpty()) {
+        if (report.identity().isEmpty()) {
             throw new StartRefusedException(
-                    reading.path() + " does not belong to a member: " + reading.raftText(),
+                    report.path() + " does not belong to a member: " + report.raftText(),
                     "if there is a snapshot or a log here, start the agent with raft.bootstrap: true. It"
                             + " bootstraps a new epoch from them");
         }
     }
 
-    private static void requireNotFenced(StoredIdentity was) throws StartRefusedException {
-        FenceRecord fence = was.fence();
+    private static void requireNotFenced(StoredIdentity previous) throws StartRefusedException {
+        FenceRecord fence = previous.fence();
         if (fence == null) {
             return;
         }
-        String told = " (reported by " + fence.toldBy() + ")";
+        String reportedBy = " (reported by " + fence.toldBy() + ")";
         String reason = switch (fence.kind()) {
-            case REMOVED -> was.nodeId() + " was removed from the cluster" + told;
-            case SUPERSEDED -> "the cluster continued without " + was.nodeId() + " in epoch " + fence.epoch() + told;
-            case OLD_COPY -> "this is a stale copy of the data directory of " + was.nodeId() + told;
-            case OTHER_INSTANCE -> "this data directory of " + was.nodeId() + " was replaced by another" + told;
+            case REMOVED -> previous.nodeId() + " was removed from the cluster" + reportedBy;
+            case SUPERSEDED ->
+                "the cluster continued without " + previous.nodeId() + " in epoch " + fence.epoch() + reportedBy;
+            case OLD_COPY -> "this is a stale copy of the data directory of " + previous.nodeId() + reportedBy;
+            case OTHER_INSTANCE ->
+                "this data directory of " + previous.nodeId() + " was replaced by another" + reportedBy;
         };
         throw new StartRefusedException(
                 reason + ". Other members have newer data",
@@ -134,12 +138,13 @@ public final class ForcedRecovery {
                         + " with raft.bootstrap: true; the node first checks whether any of them is still alive");
     }
 
-    private static LogPosition last(DataDirectoryScan found) {
-        long ofLog = found.log().map(WalSummary::lastIndex).orElse(0L);
-        return found.snapshot()
+    private static LogPosition lastPosition(DataDirectoryScan inspection) {
+        long lastLogIndex = inspection.log().map(WalSummary::lastIndex).orElse(0L);
+        return inspection
+                .snapshot()
                 .map(snapshot -> snapshot.manifest().position())
-                .filter(position -> position.index() > ofLog)
-                .orElseGet(() ->
-                        new LogPosition(found.log().map(WalSummary::lastTerm).orElse(0L), ofLog));
+                .filter(position -> position.index() > lastLogIndex)
+                .orElseGet(() -> new LogPosition(
+                        inspection.log().map(WalSummary::lastTerm).orElse(0L), lastLogIndex));
     }
 }

@@ -41,8 +41,8 @@ public final class IdentityFile implements FenceStore {
      *
      * @throws IOException if it cannot be read, or is damaged
      */
-    public boolean isOf(String instanceId, long bootCounter) throws IOException {
-        Optional<byte[]> content = file.look();
+    public boolean matches(String instanceId, long bootCounter) throws IOException {
+        Optional<byte[]> content = file.readWithoutSync();
         if (content.isEmpty()) {
             return false;
         }
@@ -82,21 +82,21 @@ public final class IdentityFile implements FenceStore {
     }
 
     @Override
-    public synchronized void fence(FenceReason kind, long byEpoch, String toldBy) throws IOException {
-        change(identity -> identity.fenced(new FenceRecord(kind, byEpoch, toldBy)));
+    public synchronized void saveFence(FenceReason kind, long byEpoch, String toldBy) throws IOException {
+        update(identity -> identity.withFence(new FenceRecord(kind, byEpoch, toldBy)));
     }
 
     @Override
-    public synchronized void ahead(List<HigherEpochMember> members) throws IOException {
-        change(identity -> identity.seenAhead(members));
+    public synchronized void saveSuspension(List<HigherEpochMember> members) throws IOException {
+        update(identity -> identity.withHigherEpochMembers(members));
     }
 
     /** A directory that was deleted meanwhile can start nobody, so it has nothing to remember. */
-    private void change(UnaryOperator<StoredIdentity> change) throws IOException {
+    private void update(UnaryOperator<StoredIdentity> update) throws IOException {
         try {
             Optional<StoredIdentity> present = read();
             if (present.isPresent()) {
-                write(change.apply(present.get()));
+                write(update.apply(present.get()));
             }
         } catch (CorruptIdentityException e) {
             throw new IOException(e.getMessage(), e);

@@ -21,33 +21,34 @@ final class MembersOnDisk {
     private MembersOnDisk() {}
 
     /** Base URLs of the others. */
-    static Set<String> urls(AgentConfig config, DataDirectoryScan found) {
-        Optional<SnapshotManifest> snapshot = found.snapshot().map(PublishedSnapshot::manifest);
+    static Set<String> urls(AgentConfig config, DataDirectoryScan inspection) {
+        Optional<SnapshotManifest> snapshot = inspection.snapshot().map(PublishedSnapshot::manifest);
         // The question carries the cluster token, and a nonvoter may be no more than an address that an operator typed.
         boolean guessNonvoters = config.auth().clusterTokens().isEmpty();
         Set<String> urls = new LinkedHashSet<>();
-        Set<String> named = new HashSet<>(Set.of(config.raft().advertiseAddr()));
+        Set<String> seen = new HashSet<>(Set.of(config.raft().advertiseAddr()));
         for (SnapshotMember member : snapshot.map(SnapshotManifest::members).orElse(List.of())) {
-            named.add(member.address());
+            seen.add(member.address());
             if (isSelf(config, member)) {
                 continue;
             }
             if (!member.http().isEmpty()) {
                 urls.add(member.http());
             } else if (guessNonvoters || member.suffrage().equals(StoredMembership.VOTER)) {
-                urls.add(derived(config, member.address()));
+                urls.add(guessUrl(config, member.address()));
             }
         }
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
-        found.log()
+        inspection
+                .log()
                 .flatMap(WalSummary::configuration)
                 .filter(logged -> logged.index() > snapshotIndex)
                 .ifPresent(logged -> Stream.concat(
                                 logged.members().voters().stream(),
                                 guessNonvoters ? logged.members().nonvoters().stream() : Stream.empty())
                         .map(PeerAddress::toString)
-                        .filter(named::add)
-                        .map(address -> derived(config, address))
+                        .filter(seen::add)
+                        .map(address -> guessUrl(config, address))
                         .forEach(urls::add));
         urls.remove(config.server().advertiseHttp());
         return urls;
@@ -58,7 +59,7 @@ final class MembersOnDisk {
                 && member.address().equals(config.raft().advertiseAddr());
     }
 
-    private static String derived(AgentConfig config, String address) {
+    private static String guessUrl(AgentConfig config, String address) {
         String host = address.substring(0, address.lastIndexOf(':'));
         return config.tls().scheme() + "://" + host + ":"
                 + config.server().httpAddr().port();

@@ -22,7 +22,7 @@ public final class NodeStartup {
      * election timeouts; any other node does not wait for others.
      *
      * @param version of this program, for the members
-     * @param waiting hears while this waits for others
+     * @param startupWaitListener hears while this waits for others
      * @throws StartRefusedException if this node must not start; nothing was lost
      * @throws IOException if the disk fails
      * @throws InterruptedException if the process is to end while it waits to be accepted
@@ -33,22 +33,23 @@ public final class NodeStartup {
             PeerClient contacts,
             String version,
             WalListener walListener,
-            StartupWaitListener waiting)
+            StartupWaitListener startupWaitListener)
             throws StartRefusedException, IOException, InterruptedException {
-        return prepare(
-                new StartupContext(config, StartEnvironment.MACHINE, disk, contacts, version, walListener, waiting));
+        return prepare(new StartupContext(
+                config, StartEnvironment.SYSTEM, disk, contacts, version, walListener, startupWaitListener));
     }
 
     /** As above, in a world that the caller makes. */
-    static PreparedNode prepare(StartupContext given) throws StartRefusedException, IOException, InterruptedException {
-        DirectoryLock lock = given.environment().lock(given.directory().path());
+    static PreparedNode prepare(StartupContext context)
+            throws StartRefusedException, IOException, InterruptedException {
+        DirectoryLock lock = context.environment().lock(context.directory().path());
         try {
-            return prepare(given, lock);
+            return prepare(context, lock);
         } catch (WalCorruptException e) {
             lock.close();
             throw new StartRefusedException(
                     "the log cannot be opened: " + e.getMessage(),
-                    "in a cluster, " + ReplaceRemedy.of(given.config().raft().nodeId())
+                    "in a cluster, " + ReplaceRemedy.of(context.config().raft().nodeId())
                             + ". If the node runs standalone, restore a backup");
         } catch (StartRefusedException | IOException | InterruptedException | RuntimeException e) {
             lock.close();
@@ -56,57 +57,60 @@ public final class NodeStartup {
         }
     }
 
-    private static PreparedNode prepare(StartupContext given, DirectoryLock lock)
+    private static PreparedNode prepare(StartupContext context, DirectoryLock lock)
             throws StartRefusedException, IOException, InterruptedException {
-        Disk disk = given.disk();
-        DataDirectory directory = given.directory();
+        Disk disk = context.disk();
+        DataDirectory directory = context.directory();
         SnapshotStore snapshots = new SnapshotStore(disk, directory.path());
         snapshots.removeLeftovers();
-        disk.deleteTree(directory.raftInPreparation());
-        DataDirectoryScan found = DataDirectoryScan.of(
-                disk, directory, snapshots, Optional.of(given.config().raft()));
-        if (found.identity().isPresent()) {
-            found = found.with(
-                    raisedBootCounter(disk, directory, found.identity().get()));
+        disk.deleteTree(directory.raftStaging());
+        DataDirectoryScan scan = DataDirectoryScan.of(
+                disk, directory, snapshots, Optional.of(context.config().raft()));
+        if (scan.identity().isPresent()) {
+            scan = scan.withIdentity(
+                    incrementBootCounter(disk, directory, scan.identity().get()));
         }
-        StartDecision decision = decide(given, found);
+        StartDecision decision = decide(context, scan);
         log.info(
                 "start decision={} snapshot={} text=\"{}\"",
                 decision.getClass().getSimpleName(),
-                found.snapshot()
+                scan.snapshot()
                         .map(chosen -> chosen.directory().getFileName().toString())
                         .orElse("none"),
                 decision.text());
-        return decision.accept(new StartDecisionExecutor(given, lock, snapshots, found));
+        return decision.accept(new StartDecisionExecutor(context, lock, snapshots, scan));
     }
 
-    private static StartDecision decide(StartupContext given, DataDirectoryScan found)
+    private static StartDecision decide(StartupContext context, DataDirectoryScan scan)
             throws IOException, InterruptedException {
-        RaftConfig raft = given.config().raft();
+        RaftConfig raft = context.config().raft();
         StartSettings settings = new StartSettings(
                 raft.enabled(), raft.bootstrap(), !raft.joinAddr().isEmpty());
-        StartDecision alone = StartRules.decide(found.files(), settings, BootstrapCheckResult.nothing(), raft.nodeId());
+        StartDecision localDecision =
+                StartRules.decide(scan.files(), settings, BootstrapCheckResult.none(), raft.nodeId());
         // A founder whose data was moved away, or that has started to join, is refused only if there is no living
         // cluster that it could join.
-        boolean wantsToFound = raft.bootstrap() || !raft.enabled();
-        boolean mayJoin = found.files().movedAway().isPresent() || found.files().halfJoined();
-        if (!(alone instanceof StartDecision.Found) && !(wantsToFound && mayJoin)) {
-            return alone;
+        boolean wantsToBootstrap = raft.bootstrap() || !raft.enabled();
+        boolean mayJoin = scan.files().movedAway().isPresent() || scan.files().halfJoined();
+        if (!(localDecision instanceof StartDecision.Found) && !(wantsToBootstrap && mayJoin)) {
+            return localDecision;
         }
-        if (BootstrapCheck.takesTime(given.config(), found)) {
-            given.waiting()
-                    .on(StartupWaitState.FOUNDING, "checking that no other cluster still counts this node as a member");
+        if (BootstrapCheck.isNeeded(context.config(), scan)) {
+            context.waiting()
+                    .onWaiting(
+                            StartupWaitState.FOUNDING,
+                            "checking that no other cluster still counts this node as a member");
         }
-        BootstrapCheckResult answers =
-                given.environment().askBeforeFounding(given.config(), given.contacts(), given.version(), found);
-        return StartRules.decide(found.files(), settings, answers, raft.nodeId());
+        BootstrapCheckResult checkResult = context.environment()
+                .checkBeforeBootstrap(context.config(), context.contacts(), context.version(), scan);
+        return StartRules.decide(scan.files(), settings, checkResult, raft.nodeId());
     }
 
     /** Before anybody is asked, so that this directory remembers every start that members have heard of. */
-    private static StoredIdentity raisedBootCounter(Disk disk, DataDirectory directory, StoredIdentity identity)
+    private static StoredIdentity incrementBootCounter(Disk disk, DataDirectory directory, StoredIdentity identity)
             throws IOException {
-        StoredIdentity raised = identity.bootedOnceMore();
-        new IdentityFile(disk, directory.raft()).write(raised);
-        return raised;
+        StoredIdentity updated = identity.withNextBoot();
+        new IdentityFile(disk, directory.raft()).write(updated);
+        return updated;
     }
 }

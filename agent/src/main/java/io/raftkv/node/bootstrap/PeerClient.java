@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface PeerClient {
     /** Contacts nobody: for a copy of a node that is only being tested while the real cluster runs. */
-    PeerClient NOBODY = new PeerClient() {
+    PeerClient DISABLED = new PeerClient() {
         @Override
-        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
+        public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello localHello) {
             return CompletableFuture.failedFuture(new IllegalStateException("this agent contacts no other agent"));
         }
 
@@ -23,7 +23,7 @@ public interface PeerClient {
     };
 
     /** @param baseUrl of the other agent, without a path */
-    CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine);
+    CompletableFuture<PeerHello> hello(String baseUrl, PeerHello localHello);
 
     /** Who answers there. Sends no credentials, so the URL may be anybody's. */
     default CompletableFuture<VersionResponse> version(String baseUrl) {

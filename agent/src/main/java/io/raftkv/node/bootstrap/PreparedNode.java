@@ -46,26 +46,26 @@ public record PreparedNode(
      * @param directory of the disposable state; what stands in it is deleted
      * @throws StartRefusedException if the snapshot holds no whole key space, or another one than its manifest says
      */
-    public DisposableState state(Disk disk, Path directory, RocksOptions options)
+    public DisposableState openState(Disk disk, Path directory, RocksOptions options)
             throws StartRefusedException, IOException {
         if (snapshot.isEmpty()) {
             return DisposableState.empty(disk, directory, options);
         }
-        DisposableState state;
+        DisposableState openState;
         try {
-            state = DisposableState.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
+            openState = DisposableState.of(disk, directory, options, SnapshotPublisher.source(snapshot.get()));
         } catch (KeySpaceException e) {
-            throw refused(e.getMessage());
+            throw unusableSnapshot(e.getMessage());
         }
-        Optional<String> contradiction = snapshot.get().manifest().contradiction(state.header());
-        if (contradiction.isPresent()) {
-            state.close();
-            throw refused(contradiction.get());
+        Optional<String> mismatch = snapshot.get().manifest().findMismatch(openState.header());
+        if (mismatch.isPresent()) {
+            openState.close();
+            throw unusableSnapshot(mismatch.get());
         }
-        return state;
+        return openState;
     }
 
-    private StartRefusedException refused(String reason) {
+    private StartRefusedException unusableSnapshot(String reason) {
         return new StartRefusedException(
                 "the snapshot " + snapshot.orElseThrow().directory() + " cannot be used: " + reason,
                 "in a cluster, " + ReplaceRemedy.of(identity.nodeId())

@@ -28,9 +28,9 @@ final class Quarantine {
     }
 
     /** Moves files or directories of the data directory, keeping where they stood. Durable when it returns. */
-    void take(List<Path> paths, String reason) throws IOException {
+    void move(List<Path> paths, String reason) throws IOException {
         for (Path path : paths) {
-            Path to = free(target.resolve(directory.path().relativize(path)));
+            Path to = unusedPath(target.resolve(directory.path().relativize(path)));
             disk.createDirectories(to.getParent());
             disk.rename(path, to);
             disk.syncDirectory(to.getParent());
@@ -45,22 +45,22 @@ final class Quarantine {
      * @return the directory that holds the copies
      */
     Path copy(List<Path> files) throws IOException {
-        Path kept = free(target);
+        Path copyDir = unusedPath(target);
         for (Path file : files) {
             byte[] content = new AtomicFile(disk, file)
                     .read()
                     .orElseThrow(() -> new IOException(file + " disappeared while it was being copied"));
-            Path to = kept.resolve(directory.path().relativize(file));
+            Path to = copyDir.resolve(directory.path().relativize(file));
             disk.createDirectories(to.getParent());
             new AtomicFile(disk, to).write(content);
         }
-        return kept;
+        return copyDir;
     }
 
-    private Path free(Path wanted) throws IOException {
-        Path name = wanted;
+    private Path unusedPath(Path preferred) throws IOException {
+        Path name = preferred;
         for (int number = 2; disk.exists(name); number++) {
-            name = wanted.resolveSibling(wanted.getFileName() + "." + number);
+            name = preferred.resolveSibling(preferred.getFileName() + "." + number);
         }
         return name;
     }

@@ -16,13 +16,13 @@ import java.util.Optional;
  */
 public final class RecoveryRollback {
     private final IdentityFile file;
-    private final StoredIdentity now;
-    private final StoredIdentity before;
+    private final StoredIdentity current;
+    private final StoredIdentity previousIdentity;
 
-    private RecoveryRollback(IdentityFile file, StoredIdentity now, StoredIdentity before) {
+    private RecoveryRollback(IdentityFile file, StoredIdentity current, StoredIdentity previousIdentity) {
         this.file = file;
-        this.now = now;
-        this.before = before;
+        this.current = current;
+        this.previousIdentity = previousIdentity;
     }
 
     /**
@@ -33,41 +33,44 @@ public final class RecoveryRollback {
     public static RecoveryRollback of(Disk disk, Path dataDirectory) throws StartRefusedException, IOException {
         DataDirectory directory = new DataDirectory(dataDirectory);
         IdentityFile file = new IdentityFile(disk, directory.raft());
-        StoredIdentity now = read(file)
+        StoredIdentity current = read(file)
                 .orElseThrow(() -> new StartRefusedException(
                         dataDirectory + " does not belong to a member", "specify the directory that was recovered"));
-        for (StoredIdentity kept : kept(disk, directory)) {
-            if (kept.equals(now) || isRecovered(kept, now)) {
-                return new RecoveryRollback(file, now, kept);
+        for (StoredIdentity saved : saved(disk, directory)) {
+            if (saved.equals(current) || isRecovered(saved, current)) {
+                return new RecoveryRollback(file, current, saved);
             }
         }
         throw new StartRefusedException(
-                now.nodeId()
+                current.nodeId()
                         + " was not recovered, or has been started since and may hold data that exists nowhere else",
                 "keep this node running. Members of the previous epoch are fenced and must join as new members");
     }
 
     /** Whether a recovery turned one into the other, with nothing in between, not even a start. */
-    private static boolean isRecovered(StoredIdentity kept, StoredIdentity now) {
-        List<BootstrapRecord> foundings = now.foundings();
+    private static boolean isRecovered(StoredIdentity saved, StoredIdentity current) {
+        List<BootstrapRecord> foundings = current.foundings();
         return !foundings.isEmpty()
-                && kept.refounded(
-                                kept.nodeId(), kept.address(), kept.raftEnabled(), foundings.get(foundings.size() - 1))
-                        .equals(now);
+                && saved.withNewEpoch(
+                                saved.nodeId(),
+                                saved.address(),
+                                saved.raftEnabled(),
+                                foundings.get(foundings.size() - 1))
+                        .equals(current);
     }
 
-    private static List<StoredIdentity> kept(Disk disk, DataDirectory directory) throws IOException {
-        List<StoredIdentity> kept = new ArrayList<>();
+    private static List<StoredIdentity> saved(Disk disk, DataDirectory directory) throws IOException {
+        List<StoredIdentity> saved = new ArrayList<>();
         if (!disk.exists(directory.setAside())) {
-            return kept;
+            return saved;
         }
         for (Path time : disk.list(directory.setAside())) {
             Path raft = time.resolve(directory.path().relativize(directory.raft()));
             if (disk.exists(raft)) {
-                read(new IdentityFile(disk, raft)).ifPresent(kept::add);
+                read(new IdentityFile(disk, raft)).ifPresent(saved::add);
             }
         }
-        return kept;
+        return saved;
     }
 
     private static Optional<StoredIdentity> read(IdentityFile file) throws IOException {
@@ -80,16 +83,16 @@ public final class RecoveryRollback {
 
     /** Whether it has already been undone. */
     public boolean isDone() {
-        return before.equals(now);
+        return previousIdentity.equals(current);
     }
 
     /** The member as it was, and will be. */
-    public StoredIdentity before() {
-        return before;
+    public StoredIdentity previousIdentity() {
+        return previousIdentity;
     }
 
     /** Durable when this returns. */
-    public void carryOut() throws IOException {
-        file.write(before);
+    public void execute() throws IOException {
+        file.write(previousIdentity);
     }
 }

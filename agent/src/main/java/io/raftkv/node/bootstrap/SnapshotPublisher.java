@@ -61,9 +61,9 @@ public final class SnapshotPublisher {
     public synchronized PublishedSnapshot create(CheckpointableKeySpace state, SnapshotOrigin origin)
             throws IOException {
         long startNanos = System.nanoTime();
-        PublishedSnapshot published = staged(staging -> {
+        PublishedSnapshot published = withStagingDirectory(staging -> {
             state.checkpoint(staging);
-            return store.publish(staging, manifest(state, staging, origin, forcedFiles(staging)));
+            return store.publish(staging, manifest(state, staging, origin, syncAndHashFiles(staging)));
         });
         log.info(
                 "snapshot published path={} index={} term={} keys={} bytes={} millis={}",
@@ -84,7 +84,7 @@ public final class SnapshotPublisher {
      */
     public synchronized PublishedSnapshot adopt(CheckpointableKeySpace keySpace, Path received) throws IOException {
         SnapshotManifest manifest = SnapshotVerification.QUICK.verify(disk, received);
-        PublishedSnapshot published = staged(staging -> adopt(keySpace, received, manifest, staging));
+        PublishedSnapshot published = withStagingDirectory(staging -> adopt(keySpace, received, manifest, staging));
         log.info("snapshot adopted path={} index={}", published.directory(), manifest.index());
         return published;
     }
@@ -95,16 +95,16 @@ public final class SnapshotPublisher {
         disk.createDirectories(staging);
         for (SnapshotFileEntry entry : manifest.files()) {
             CheckpointFiles.transfer(disk, received, staging, entry.name());
-            force(staging.resolve(entry.name()));
+            fsync(staging.resolve(entry.name()));
             if (!FileDigest.sha256(disk, staging.resolve(entry.name())).equals(entry.sha256())) {
                 throw new SnapshotInvalidException(
                         received, "file " + entry.name() + " is corrupt: its SHA-256 differs from the manifest");
             }
         }
         try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
-            Optional<String> contradiction = manifest.contradiction(state.header());
-            if (contradiction.isPresent()) {
-                throw new SnapshotInvalidException(received, contradiction.get());
+            Optional<String> mismatch = manifest.findMismatch(state.header());
+            if (mismatch.isPresent()) {
+                throw new SnapshotInvalidException(received, mismatch.get());
             }
         } catch (KeySpaceException e) {
             throw new SnapshotInvalidException(received, e.getMessage());
@@ -113,19 +113,19 @@ public final class SnapshotPublisher {
     }
 
     private interface StagingAction {
-        PublishedSnapshot in(Path staging) throws IOException;
+        PublishedSnapshot build(Path staging) throws IOException;
     }
 
     /** An unfinished snapshot is deleted at once, because a full disk may be the reason why it is unfinished. */
-    private PublishedSnapshot staged(StagingAction building) throws IOException {
+    private PublishedSnapshot withStagingDirectory(StagingAction stagingAction) throws IOException {
         Path staging = store.newStaging();
         try {
-            return building.in(staging);
+            return stagingAction.build(staging);
         } catch (IOException | RuntimeException e) {
             try {
                 disk.deleteTree(staging);
-            } catch (IOException left) {
-                log.warn("cannot remove unfinished snapshot path={} error={}", staging, left.toString());
+            } catch (IOException cleanupFailure) {
+                log.warn("cannot remove unfinished snapshot path={} error={}", staging, cleanupFailure.toString());
             }
             throw e;
         }
@@ -137,7 +137,9 @@ public final class SnapshotPublisher {
         try (KeySpaceView state = keySpace.openCheckpoint(staging)) {
             StateHeader header = state.header();
             return new SnapshotManifest(
-                    ClockRecord.isIn(state) ? SnapshotManifest.FORMAT_VERSION : SnapshotManifest.FORMAT_VERSION_FIRST,
+                    ClockRecord.existsIn(state)
+                            ? SnapshotManifest.FORMAT_VERSION
+                            : SnapshotManifest.FORMAT_VERSION_FIRST,
                     origin.clusterId(),
                     origin.epoch(),
                     header.applied().index(),
@@ -154,7 +156,7 @@ public final class SnapshotPublisher {
         }
     }
 
-    private List<SnapshotFileEntry> forcedFiles(Path staging) throws IOException {
+    private List<SnapshotFileEntry> syncAndHashFiles(Path staging) throws IOException {
         Optional<PublishedSnapshot> previous = store.newest();
         Map<String, SnapshotFileEntry> known = new HashMap<>();
         previous.ifPresent(snapshot -> snapshot.manifest().files().forEach(entry -> known.put(entry.name(), entry)));
@@ -170,14 +172,14 @@ public final class SnapshotPublisher {
             // The same file was forced and hashed for the previous snapshot, so only changed files cost time.
             boolean shared = entry != null
                     && disk.isSameFile(file, previous.orElseThrow().directory().resolve(name));
-            files.add(shared ? entry : new SnapshotFileEntry(name, force(file), FileDigest.sha256(disk, file)));
+            files.add(shared ? entry : new SnapshotFileEntry(name, fsync(file), FileDigest.sha256(disk, file)));
         }
         return files;
     }
 
-    private long force(Path path) throws IOException {
+    private long fsync(Path path) throws IOException {
         try (DiskFile file = disk.openForWriting(path)) {
-            file.force();
+            file.sync();
             return file.size();
         }
     }

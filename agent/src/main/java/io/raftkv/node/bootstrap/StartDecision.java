@@ -9,17 +9,17 @@ sealed interface StartDecision {
     String text();
 
     /** Calls the matching case. A new decision compiles only when all code that carries out decisions handles it. */
-    <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException;
+    <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException;
 
     /** One branch per decision. */
     interface Visitor<R> {
         R resume(Resume decision) throws StartRefusedException, IOException, InterruptedException;
 
-        R found(Found decision) throws StartRefusedException, IOException, InterruptedException;
+        R bootstrap(Found decision) throws StartRefusedException, IOException, InterruptedException;
 
         R join(Join decision) throws StartRefusedException, IOException, InterruptedException;
 
-        R refound(Refound decision) throws StartRefusedException, IOException, InterruptedException;
+        R openNewEpoch(Refound decision) throws StartRefusedException, IOException, InterruptedException;
 
         R refuse(Refuse decision) throws StartRefusedException, IOException, InterruptedException;
     }
@@ -27,8 +27,8 @@ sealed interface StartDecision {
     /** This node is a member and continues where it stopped. Sets aside the snapshots that it does not use. */
     record Resume(String text) implements StartDecision {
         @Override
-        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
-            return cases.resume(this);
+        public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
+            return visitor.resume(this);
         }
     }
 
@@ -50,24 +50,24 @@ sealed interface StartDecision {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
-            return cases.found(this);
+        public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
+            return visitor.bootstrap(this);
         }
     }
 
     /** Asks to become a member of a cluster that exists. Local snapshots and log are set aside. */
     record Join(String text) implements StartDecision {
         @Override
-        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
-            return cases.join(this);
+        public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
+            return visitor.join(this);
         }
     }
 
     /** A lone voter whose address, name or mode changed opens a new epoch with all its data. */
     record Refound(String text) implements StartDecision {
         @Override
-        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
-            return cases.refound(this);
+        public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
+            return visitor.openNewEpoch(this);
         }
     }
 
@@ -79,8 +79,8 @@ sealed interface StartDecision {
         }
 
         @Override
-        public <R> R accept(Visitor<R> cases) throws StartRefusedException, IOException, InterruptedException {
-            return cases.refuse(this);
+        public <R> R accept(Visitor<R> visitor) throws StartRefusedException, IOException, InterruptedException {
+            return visitor.refuse(this);
         }
     }
 }

@@ -45,73 +45,74 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     private final DirectoryLock lock;
     private final SnapshotStore snapshots;
     private final DataDirectoryScan found;
-    private final ClusterJoiner joining;
+    private final ClusterJoiner joiner;
     private final WalListener walListener;
-    private final Quarantine setAside;
+    private final Quarantine quarantine;
     private final Instant now;
 
-    StartDecisionExecutor(StartupContext given, DirectoryLock lock, SnapshotStore snapshots, DataDirectoryScan found) {
-        this.config = given.config();
-        this.environment = given.environment();
-        this.disk = given.disk();
-        this.directory = given.directory();
+    StartDecisionExecutor(
+            StartupContext context, DirectoryLock lock, SnapshotStore snapshots, DataDirectoryScan found) {
+        this.config = context.config();
+        this.environment = context.environment();
+        this.disk = context.disk();
+        this.directory = context.directory();
         this.lock = lock;
         this.snapshots = snapshots;
         this.found = found;
-        this.joining = new ClusterJoiner(given, found.formerCluster());
-        this.walListener = given.walListener();
+        this.joiner = new ClusterJoiner(context, found.formerCluster());
+        this.walListener = context.walListener();
         this.now = environment.now();
-        this.setAside = new Quarantine(disk, directory, now);
+        this.quarantine = new Quarantine(disk, directory, now);
     }
 
     @Override
     public PreparedNode resume(Resume decision) throws IOException {
         // With a complete raft/, the join is done. The instance id must not be used for a second life of this
         // directory.
-        joining.forget();
-        return asMember(found.identity().orElseThrow());
+        joiner.deleteInstanceIdFile();
+        return prepareMember(found.identity().orElseThrow());
     }
 
     @Override
-    public PreparedNode refound(Refound decision) throws IOException {
+    public PreparedNode openNewEpoch(Refound decision) throws IOException {
         RaftConfig raft = config.raft();
-        EpochTransition refounding =
+        EpochTransition epochTransition =
                 EpochTransition.of(found, raft.nodeId(), raft.advertiseAddr(), raft.enabled(), now);
-        refounding.write(disk, directory);
-        return asMember(refounding.next());
+        epochTransition.write(disk, directory);
+        return prepareMember(epochTransition.next());
     }
 
     @Override
-    public PreparedNode found(Found decision) throws IOException {
+    public PreparedNode bootstrap(Found decision) throws IOException {
         Optional<PublishedSnapshot> snapshot = found.snapshot();
         Optional<WalSummary> log = decision.log() == Found.WalAction.REPLAYED ? found.log() : Optional.empty();
-        setAsideOthers("the cluster is bootstrapped from another snapshot");
+        setAsideUnusedSnapshots("the cluster is bootstrapped from another snapshot");
         if (decision.log() == Found.WalAction.SET_ASIDE) {
-            setAside.take(directory.logFiles(disk), "the log does not continue the snapshot");
+            quarantine.move(directory.logFiles(disk), "the log does not continue the snapshot");
         }
-        force(snapshot, log.isPresent() ? directory.logFiles(disk) : List.of());
+        fsync(snapshot, log.isPresent() ? directory.logFiles(disk) : List.of());
         UUID clusterId = snapshot.map(chosen -> chosen.manifest().clusterId())
                 .or(() -> log.flatMap(WalSummary::clusterId))
                 .orElseGet(environment::newId);
-        boolean formerLife = snapshot.isPresent() || log.isPresent();
-        long epoch = formerLife ? Epochs.next(found.highestEpoch(), now) : Epochs.FIRST;
+        boolean hasExistingData = snapshot.isPresent() || log.isPresent();
+        long epoch = hasExistingData ? Epochs.next(found.highestEpoch(), now) : Epochs.FIRST;
         long snapshotIndex = snapshot.map(chosen -> chosen.manifest().index()).orElse(0L);
         long lastIndex = Math.max(snapshotIndex, log.map(WalSummary::lastIndex).orElse(0L));
         long term = Math.max(
                 snapshot.map(chosen -> chosen.manifest().term()).orElse(0L),
                 log.map(WalSummary::lastTerm).orElse(0L));
 
-        StoredIdentity identity =
-                born(environment.newId().toString(), clusterId, epoch, List.of(new BootstrapRecord(epoch, lastIndex)));
+        StoredIdentity identity = newIdentity(
+                environment.newId().toString(), clusterId, epoch, List.of(new BootstrapRecord(epoch, lastIndex)));
         RecoveredWal wal = openLog(identity, snapshotIndex);
-        return completed(identity, snapshot, wal, term);
+        return commitRaftDir(identity, snapshot, wal, term);
     }
 
     /**
      * Whoever copied these files here may not have forced them to disk. As soon as {@code raft/} exists, this node
      * relies on them, and they may be the only copy left.
      */
-    private void force(Optional<PublishedSnapshot> snapshot, List<Path> logFiles) throws IOException {
+    private void fsync(Optional<PublishedSnapshot> snapshot, List<Path> logFiles) throws IOException {
         List<Path> files = new ArrayList<>(logFiles);
         if (snapshot.isPresent()) {
             files.addAll(disk.list(snapshot.get().directory()));
@@ -120,7 +121,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         for (Path file : files) {
             if (!disk.isDirectory(file)) {
                 try (DiskFile opened = disk.openForReading(file)) {
-                    opened.force();
+                    opened.sync();
                 }
             }
         }
@@ -130,17 +131,17 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     public PreparedNode join(Join decision) throws StartRefusedException, IOException, InterruptedException {
         Set<String> urls = new LinkedHashSet<>(config.raft().joinAddr());
         urls.addAll(BootstrapCheck.targets(config, found));
-        AcceptedJoin admission = joining.ask(urls);
-        setAside.take(disk.list(directory.snapshots()), "this node joined as a new member");
-        setAside.take(directory.logFiles(disk), "this node joined as a new member");
-        StoredIdentity identity = born(
-                admission.instanceId(),
-                UUID.fromString(admission.response().clusterId()),
-                admission.response().epoch(),
+        AcceptedJoin acceptedJoin = joiner.join(urls);
+        quarantine.move(disk.list(directory.snapshots()), "this node joined as a new member");
+        quarantine.move(directory.logFiles(disk), "this node joined as a new member");
+        StoredIdentity identity = newIdentity(
+                acceptedJoin.instanceId(),
+                UUID.fromString(acceptedJoin.response().clusterId()),
+                acceptedJoin.response().epoch(),
                 List.of());
         RecoveredWal wal = openLog(identity, 0);
-        PreparedNode prepared = completed(identity, Optional.empty(), wal, 0);
-        joining.forget();
+        PreparedNode prepared = commitRaftDir(identity, Optional.empty(), wal, 0);
+        joiner.deleteInstanceIdFile();
         return prepared;
     }
 
@@ -149,17 +150,17 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
         throw new StartRefusedException(decision.reason(), decision.remedy());
     }
 
-    private StoredIdentity born(String instanceId, UUID clusterId, long epoch, List<BootstrapRecord> foundings) {
+    private StoredIdentity newIdentity(String instanceId, UUID clusterId, long epoch, List<BootstrapRecord> foundings) {
         RaftConfig raft = config.raft();
-        return StoredIdentity.born(
+        return StoredIdentity.initial(
                         raft.nodeId(), raft.advertiseAddr(), raft.enabled(), instanceId, clusterId, epoch, foundings)
-                .bootedOnceMore();
+                .withNextBoot();
     }
 
-    private PreparedNode asMember(StoredIdentity identity) throws IOException {
-        setAsideOthers("a member does not start from it; the cluster has the current data");
+    private PreparedNode prepareMember(StoredIdentity identity) throws IOException {
+        setAsideUnusedSnapshots("a member does not start from it; the cluster has the current data");
         JraftFiles files = new JraftFiles(disk, directory.raft());
-        place(files, identity, found.snapshot());
+        installSnapshot(files, identity, found.snapshot());
         RecoveredWal wal = openLog(
                 identity,
                 found.snapshot().map(chosen -> chosen.manifest().index()).orElse(0L));
@@ -167,15 +168,15 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     }
 
     /** Builds {@code raft/} under another name, and gives it its own in one step. */
-    private PreparedNode completed(
+    private PreparedNode commitRaftDir(
             StoredIdentity identity, Optional<PublishedSnapshot> snapshot, RecoveredWal wal, long term)
             throws IOException {
-        Path inPreparation = directory.raftInPreparation();
-        JraftFiles files = new JraftFiles(disk, inPreparation);
+        Path staging = directory.raftStaging();
+        JraftFiles files = new JraftFiles(disk, staging);
         files.writeTermAndVote(TermAndVote.withoutVote(term));
-        place(files, identity, snapshot);
-        new IdentityFile(disk, inPreparation).write(identity);
-        disk.rename(inPreparation, directory.raft());
+        installSnapshot(files, identity, snapshot);
+        new IdentityFile(disk, staging).write(identity);
+        disk.rename(staging, directory.raft());
         disk.syncDirectory(directory.path());
         return prepared(identity, snapshot, wal, Set.of());
     }
@@ -185,7 +186,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
             throws IOException {
         // The snapshots that are here now are this node's own. The next start must not mistake them for an operator's.
         if (disk.exists(directory.snapshots())) {
-            snapshots.acknowledge();
+            snapshots.markAllPublished();
         }
         List<PeerAddress> voters = identity.isFounder() ? List.of(PeerAddress.parse(identity.address())) : List.of();
         return new PreparedNode(
@@ -199,23 +200,23 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
                 membersOnDisk);
     }
 
-    private static void place(JraftFiles files, StoredIdentity identity, Optional<PublishedSnapshot> snapshot)
+    private static void installSnapshot(JraftFiles files, StoredIdentity identity, Optional<PublishedSnapshot> snapshot)
             throws IOException {
         if (snapshot.isEmpty()) {
-            files.placeNoSnapshot();
+            files.clearSnapshot();
             return;
         }
         PublishedSnapshot chosen = snapshot.get();
-        files.placeSnapshot(chosen.directory(), asPlaced(chosen.manifest(), identity));
+        files.placeSnapshot(chosen.directory(), manifestForEpoch(chosen.manifest(), identity));
     }
 
     /** Up to its founding index, an epoch has one member, no matter who was there before. */
-    private static SnapshotManifest asPlaced(SnapshotManifest manifest, StoredIdentity identity) {
-        boolean founderAlone = identity.isFounder() && manifest.index() <= identity.foundingIndex();
-        List<SnapshotMember> members = founderAlone
+    private static SnapshotManifest manifestForEpoch(SnapshotManifest manifest, StoredIdentity identity) {
+        boolean bootstrapNodeOnly = identity.isFounder() && manifest.index() <= identity.bootstrapIndex();
+        List<SnapshotMember> members = bootstrapNodeOnly
                 ? List.of(new SnapshotMember(identity.nodeId(), identity.address(), "", VOTER))
                 : manifest.members();
-        return manifest.within(identity.clusterId(), identity.epoch(), members);
+        return manifest.withCluster(identity.clusterId(), identity.epoch(), members);
     }
 
     /** Opens the log so that its next entry follows everything that snapshot and log hold. */
@@ -230,7 +231,7 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
     }
 
     /** A member's own older snapshots stay: they are kept on purpose. */
-    private void setAsideOthers(String reason) throws IOException {
+    private void setAsideUnusedSnapshots(String reason) throws IOException {
         boolean member = found.identity().isPresent();
         List<Path> paths = new ArrayList<>();
         for (SnapshotCandidate other : found.otherSnapshots()) {
@@ -238,6 +239,6 @@ final class StartDecisionExecutor implements StartDecision.Visitor<PreparedNode>
                 paths.add(other.directory());
             }
         }
-        setAside.take(paths, reason);
+        quarantine.move(paths, reason);
     }
 }

@@ -18,17 +18,17 @@ import java.util.UUID;
  */
 public interface StartEnvironment {
     /** This machine. */
-    StartEnvironment MACHINE = new StartEnvironment() {
+    StartEnvironment SYSTEM = new StartEnvironment() {
         @Override
         public DirectoryLock lock(Path dataDirectory) throws StartRefusedException {
             return DirectoryLock.acquire(dataDirectory);
         }
 
         @Override
-        public BootstrapCheckResult askBeforeFounding(
-                AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found)
+        public BootstrapCheckResult checkBeforeBootstrap(
+                AgentConfig config, PeerClient client, String version, DataDirectoryScan scan)
                 throws IOException, InterruptedException {
-            return BootstrapCheck.ask(config, contacts, version, found);
+            return BootstrapCheck.check(config, client, version, scan);
         }
 
         @Override
@@ -51,8 +51,8 @@ public interface StartEnvironment {
     DirectoryLock lock(Path dataDirectory) throws StartRefusedException;
 
     /** What others know of this node before it founds. */
-    BootstrapCheckResult askBeforeFounding(
-            AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found)
+    BootstrapCheckResult checkBeforeBootstrap(
+            AgentConfig config, PeerClient client, String version, DataDirectoryScan scan)
             throws IOException, InterruptedException;
 
     Instant now();

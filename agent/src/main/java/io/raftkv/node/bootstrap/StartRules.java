@@ -17,20 +17,21 @@ import java.nio.file.Path;
 final class StartRules {
     private final DataDirectoryStatus files;
     private final StartSettings settings;
-    private final BootstrapCheckResult answers;
+    private final BootstrapCheckResult peerCheck;
     private final String nodeId;
 
-    private StartRules(DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
+    private StartRules(
+            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
         this.files = files;
         this.settings = settings;
-        this.answers = answers;
+        this.peerCheck = peerCheck;
         this.nodeId = nodeId;
     }
 
     /** @param nodeId for the remedies, which are commands that can be typed */
     static StartDecision decide(
-            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult answers, String nodeId) {
-        return new StartRules(files, settings, answers, nodeId).decision();
+            DataDirectoryStatus files, StartSettings settings, BootstrapCheckResult peerCheck, String nodeId) {
+        return new StartRules(files, settings, peerCheck, nodeId).decision();
     }
 
     private StartDecision decision() {
@@ -38,19 +39,19 @@ final class StartRules {
             return interruptedRestore();
         }
         return switch (files.raft()) {
-            case DAMAGED -> forgottenVote();
-            case WHOLE -> noneReadable() ? unreadableSnapshots() : asMember();
-            case ABSENT -> noneReadable() ? unreadableSnapshots() : asNewcomer();
+            case DAMAGED -> corruptRaftDir();
+            case WHOLE -> hasOnlyInvalidSnapshots() ? unreadableSnapshots() : asMember();
+            case ABSENT -> hasOnlyInvalidSnapshots() ? unreadableSnapshots() : asNewNode();
         };
     }
 
-    private boolean noneReadable() {
+    private boolean hasOnlyInvalidSnapshots() {
         return files.snapshots() == SnapshotDirStatus.INVALID;
     }
 
     private StartDecision asMember() {
         return switch (files.wal()) {
-            case CONTIGUOUS -> asMemberWithItsLog();
+            case CONTIGUOUS -> asMemberWithLog();
             case ABSENT ->
                 refuseMember(
                         "raft/ exists, but this member's log (*.wal) is missing, including entries that"
@@ -63,7 +64,7 @@ final class StartRules {
         };
     }
 
-    private StartDecision asMemberWithItsLog() {
+    private StartDecision asMemberWithLog() {
         return switch (files.situation()) {
             case UNCHANGED -> new Resume("rule 1: raft/ is intact, this node is a member; " + files.raftText());
             case CHANGED_ALONE ->
@@ -76,13 +77,12 @@ final class StartRules {
         };
     }
 
-    private StartDecision asNewcomer() {
+    private StartDecision asNewNode() {
         if (settings.bootstrap() || !settings.raftEnabled()) {
-            return asFounder();
+            return asBootstrapNode();
         }
         if (settings.joinAddrSet()) {
-            return new Join(
-                    "rule 4: no raft/, and join_addr is set: this node joins as a new member" + whatIsSetAside());
+            return new Join("rule 4: no raft/, and join_addr is set: this node joins as a new member" + setAsideText());
         }
         return new Refuse(
                 5,
@@ -92,36 +92,36 @@ final class StartRules {
                         + " raft.join_addr. To run this node standalone, set raft.enabled: false");
     }
 
-    private StartDecision asFounder() {
+    private StartDecision asBootstrapNode() {
         if (files.halfJoined()) {
-            return halfJoined();
+            return interruptedJoin();
         }
-        return switch (answers.finding()) {
+        return switch (peerCheck.finding()) {
             case MEMBER, ADDRESSED ->
                 new Refuse(
                         3,
-                        answers.text() + ", so bootstrapping here would create a second cluster",
+                        peerCheck.text() + ", so bootstrapping here would create a second cluster",
                         ReplaceRemedy.of(nodeId)
                                 + ". To restore a backup alongside that cluster: raftkvctl restore run"
                                 + " --new-cluster-id. To replace that cluster, use raftkvctl restore run, which"
                                 + " stops its nodes");
             case STRANGER ->
                 settings.raftEnabled()
-                        ? new Join("rule 3: " + answers.text() + ": this node joins instead of bootstrapping"
-                                + whatIsSetAside())
-                        : founding();
+                        ? new Join("rule 3: " + peerCheck.text() + ": this node joins instead of bootstrapping"
+                                + setAsideText())
+                        : bootstrapDecision();
             case UNSURE ->
                 settings.raftEnabled()
-                        ? new Join("rule 3: " + answers.text()
+                        ? new Join("rule 3: " + peerCheck.text()
                                 + ": this node sends a join request to that cluster's leader instead of"
                                 + " bootstrapping (to restore a backup here, stop every node of that cluster and"
                                 + " delete the file \"joining\")"
-                                + whatIsSetAside())
+                                + setAsideText())
                         : new Refuse(
                                 3,
-                                answers.text() + ", and this node may be one of them",
+                                peerCheck.text() + ", and this node may be one of them",
                                 "wait until that member is ready (raftkvctl status), then start this node again");
-            case NOTHING -> founding();
+            case NOTHING -> bootstrapDecision();
         };
     }
 
@@ -129,14 +129,14 @@ final class StartRules {
      * That cluster may already count on this node, and the data here may be the beginning of that cluster's data. An
      * epoch founded on it would fence the cluster.
      */
-    private StartDecision halfJoined() {
-        boolean somebodyToAsk = switch (answers.finding()) {
+    private StartDecision interruptedJoin() {
+        boolean hasJoinTarget = switch (peerCheck.finding()) {
             case MEMBER, STRANGER, UNSURE -> true;
             case ADDRESSED -> settings.joinAddrSet();
             case NOTHING -> false;
         };
-        if (settings.raftEnabled() && somebodyToAsk) {
-            return new Join("rule 4: this node resumes an interrupted join; " + answers.text() + whatIsSetAside());
+        if (settings.raftEnabled() && hasJoinTarget) {
+            return new Join("rule 4: this node resumes an interrupted join; " + peerCheck.text() + setAsideText());
         }
         return new Refuse(
                 4,
@@ -146,11 +146,11 @@ final class StartRules {
                         + " permanently lost, or never accepted this node, delete the file \"joining\" first");
     }
 
-    private StartDecision founding() {
+    private StartDecision bootstrapDecision() {
         if (files.snapshots() != SnapshotDirStatus.ABSENT) {
             return new Found(
                     InitialState.SNAPSHOT,
-                    log(),
+                    walAction(),
                     "rule 3: this node bootstraps a new epoch from a snapshot; " + files.snapshotsText() + "; "
                             + logText());
         }
@@ -200,7 +200,7 @@ final class StartRules {
                         + " into the data directory, then remove set-aside/moving/");
     }
 
-    private WalAction log() {
+    private WalAction walAction() {
         return switch (files.wal()) {
             case ABSENT -> WalAction.NONE_FOUND;
             case CONTIGUOUS -> WalAction.REPLAYED;
@@ -217,19 +217,19 @@ final class StartRules {
         };
     }
 
-    private String whatIsSetAside() {
+    private String setAsideText() {
         boolean snapshots = files.snapshots() != SnapshotDirStatus.ABSENT;
-        boolean log = files.wal() != WalFilesStatus.ABSENT;
-        if (!snapshots && !log) {
+        boolean walAction = files.wal() != WalFilesStatus.ABSENT;
+        if (!snapshots && !walAction) {
             return "";
         }
         return "; set aside, because the cluster has its own data: "
                 + (snapshots ? "snapshots/" : "")
-                + (snapshots && log ? " and " : "")
-                + (log ? "*.wal" : "");
+                + (snapshots && walAction ? " and " : "")
+                + (walAction ? "*.wal" : "");
     }
 
-    private StartDecision forgottenVote() {
+    private StartDecision corruptRaftDir() {
         return new Refuse(
                 2,
                 "raft/ is corrupt: " + files.raftText() + ". A node that has lost its vote must not vote again",

@@ -25,7 +25,7 @@ final class StartupSnapshotSelector {
     static SnapshotSelection choose(SnapshotStore store, Optional<StoredIdentity> member, Optional<WalSummary> log)
             throws IOException {
         SnapshotSelection choice = member.isPresent() ? forMember(store, member.get(), log) : store.choose();
-        return withoutGoingBack(choice, log);
+        return rejectIfOutdated(choice, log);
     }
 
     /**
@@ -34,13 +34,13 @@ final class StartupSnapshotSelector {
      */
     private static SnapshotSelection forMember(SnapshotStore store, StoredIdentity identity, Optional<WalSummary> log)
             throws IOException {
-        List<SnapshotCandidate> candidates = new ArrayList<>(store.found());
+        List<SnapshotCandidate> candidates = new ArrayList<>(store.candidates());
         candidates.sort((a, b) -> Boolean.compare(a.broughtIn(), b.broughtIn()));
         Optional<SnapshotCandidate> chosen = Optional.empty();
         List<SnapshotCandidate> others = new ArrayList<>();
         for (SnapshotCandidate candidate : candidates) {
             boolean eligible = chosen.isEmpty() && isUsableFor(identity, log, candidate);
-            SnapshotCandidate checked = eligible ? store.verifiedToBuildOn(candidate) : candidate;
+            SnapshotCandidate checked = eligible ? store.verifyForStartup(candidate) : candidate;
             if (eligible && checked.isUsable()) {
                 chosen = Optional.of(checked);
             } else {
@@ -59,34 +59,36 @@ final class StartupSnapshotSelector {
         }
         SnapshotManifest manifest = candidate.snapshot().orElseThrow().manifest();
         boolean ownHistory = manifest.clusterId().equals(identity.clusterId()) && manifest.epoch() <= identity.epoch();
-        WalContinuity fit = log.map(facts -> facts.fits(manifest)).orElse(WalContinuity.BEHIND);
+        WalContinuity walContinuity =
+                log.map(facts -> facts.continuityWith(manifest)).orElse(WalContinuity.BEHIND);
         return ownHistory
-                && (fit == WalContinuity.CONTINUES || (fit == WalContinuity.BEHIND && !candidate.broughtIn()));
+                && (walContinuity == WalContinuity.CONTINUES
+                        || (walContinuity == WalContinuity.BEHIND && !candidate.broughtIn()));
     }
 
     /**
      * If there is a damaged snapshot with a higher index, an older one is used only if the log covers everything up to
      * and beyond the damaged one. Otherwise the node would silently go back in time.
      */
-    private static SnapshotSelection withoutGoingBack(SnapshotSelection choice, Optional<WalSummary> log) {
+    private static SnapshotSelection rejectIfOutdated(SnapshotSelection choice, Optional<WalSummary> log) {
         if (choice.chosen().isEmpty()) {
             return choice;
         }
         PublishedSnapshot chosen = choice.chosen().get();
-        long reached = log.filter(facts -> facts.fits(chosen.manifest()) == WalContinuity.CONTINUES)
+        long lastLogIndex = log.filter(facts -> facts.continuityWith(chosen.manifest()) == WalContinuity.CONTINUES)
                 .map(WalSummary::lastIndex)
                 .orElse(0L);
-        Optional<SnapshotCandidate> beyond = choice.others().stream()
+        Optional<SnapshotCandidate> newerCorrupt = choice.others().stream()
                 .filter(other -> !other.isUsable() && other.broughtIn() == choice.broughtIn())
-                .filter(other -> other.index() > chosen.manifest().index() && other.index() > reached)
+                .filter(other -> other.index() > chosen.manifest().index() && other.index() > lastLogIndex)
                 .findFirst();
-        if (beyond.isEmpty()) {
+        if (newerCorrupt.isEmpty()) {
             return choice;
         }
-        String damaged = beyond.get().directory().getFileName().toString();
-        String reason = "is intact but older than " + damaged
+        String corruptName = newerCorrupt.get().directory().getFileName().toString();
+        String reason = "is intact but older than " + corruptName
                 + ", and the log does not cover the entries between them. To use the older snapshot anyway, move "
-                + damaged + " away";
+                + corruptName + " away";
         SnapshotCandidate rejected =
                 new SnapshotCandidate(chosen.directory(), Optional.of(chosen), "", choice.broughtIn()).rejected(reason);
         return new SnapshotSelection(
@@ -95,13 +97,13 @@ final class StartupSnapshotSelector {
                 Stream.concat(choice.others().stream(), Stream.of(rejected)).toList());
     }
 
-    /** @param strangers what stands in {@code snapshots/} and is no snapshot */
-    static SnapshotDirStatus found(SnapshotSelection choice, boolean member, List<Path> strangers) {
+    /** @param unexpectedFiles what stands in {@code snapshots/} and is no snapshot */
+    static SnapshotDirStatus classify(SnapshotSelection choice, boolean member, List<Path> unexpectedFiles) {
         if (choice.chosen().isPresent()) {
             return choice.broughtIn() ? SnapshotDirStatus.BROUGHT_IN : SnapshotDirStatus.VALID;
         }
         if (!member) {
-            return choice.others().isEmpty() && strangers.isEmpty()
+            return choice.others().isEmpty() && unexpectedFiles.isEmpty()
                     ? SnapshotDirStatus.ABSENT
                     : SnapshotDirStatus.INVALID;
         }
@@ -112,7 +114,7 @@ final class StartupSnapshotSelector {
     }
 
     /** For the operator. */
-    static String text(SnapshotSelection choice, List<Path> strangers) {
+    static String describe(SnapshotSelection choice, List<Path> unexpectedFiles) {
         if (choice.chosen().isPresent()) {
             SnapshotManifest manifest = choice.chosen().get().manifest();
             return "snapshot " + choice.chosen().get().directory().getFileName()
@@ -122,13 +124,14 @@ final class StartupSnapshotSelector {
                     + Instant.ofEpochMilli(manifest.stampMillis());
         }
         String all = Stream.concat(
-                        choice.others().stream().map(StartupSnapshotSelector::text),
-                        strangers.stream().map(path -> path.getFileName() + ": is not a snapshot-<index>/ directory"))
+                        choice.others().stream().map(StartupSnapshotSelector::describe),
+                        unexpectedFiles.stream()
+                                .map(path -> path.getFileName() + ": is not a snapshot-<index>/ directory"))
                 .collect(Collectors.joining(", "));
         return all.isEmpty() ? "no snapshots" : all;
     }
 
-    private static String text(SnapshotCandidate other) {
+    private static String describe(SnapshotCandidate other) {
         return other.directory().getFileName() + ": "
                 + (other.isUsable()
                         ? "ends at entry " + other.index() + ", and this node's log does not continue from there"

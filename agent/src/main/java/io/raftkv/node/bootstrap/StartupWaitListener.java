@@ -6,7 +6,7 @@ import java.io.IOException;
 @FunctionalInterface
 public interface StartupWaitListener {
     /** Tells nobody. */
-    StartupWaitListener UNHEARD = (state, reason) -> {};
+    StartupWaitListener NONE = (state, reason) -> {};
 
     /**
      * Called at the beginning and again whenever the reason may have changed.
@@ -14,5 +14,5 @@ public interface StartupWaitListener {
      * @throws IOException if it cannot be told, which ends the start
      * @throws InterruptedException if the process is to end
      */
-    void on(StartupWaitState state, String reason) throws IOException, InterruptedException;
+    void onWaiting(StartupWaitState state, String reason) throws IOException, InterruptedException;
 }

@@ -44,7 +44,7 @@ public record StoredIdentity(
     }
 
     /** A node that has not run yet. */
-    static StoredIdentity born(
+    static StoredIdentity initial(
             String nodeId,
             String address,
             boolean raftEnabled,
@@ -58,29 +58,29 @@ public record StoredIdentity(
 
     /** Whether this node opened the epoch that it is in. */
     public boolean isFounder() {
-        return foundings.stream().anyMatch(founding -> founding.epoch() == epoch);
+        return foundings.stream().anyMatch(bootstrapRecord -> bootstrapRecord.epoch() == epoch);
     }
 
     /** Last index of the log when this node founded its epoch; 0 for a node that joined. */
-    public long foundingIndex() {
+    public long bootstrapIndex() {
         return foundings.stream()
-                .filter(founding -> founding.epoch() == epoch)
+                .filter(bootstrapRecord -> bootstrapRecord.epoch() == epoch)
                 .mapToLong(BootstrapRecord::index)
                 .findFirst()
                 .orElse(0);
     }
 
-    StoredIdentity bootedOnceMore() {
+    StoredIdentity withNextBoot() {
         return new StoredIdentity(
                 nodeId, address, raftEnabled, instanceId, bootCounter + 1, clusterId, epoch, foundings, fence, ahead);
     }
 
-    StoredIdentity fenced(FenceRecord newFence) {
+    StoredIdentity withFence(FenceRecord newFence) {
         return new StoredIdentity(
                 nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, newFence, ahead);
     }
 
-    StoredIdentity seenAhead(List<HigherEpochMember> members) {
+    StoredIdentity withHigherEpochMembers(List<HigherEpochMember> members) {
         return new StoredIdentity(
                 nodeId, address, raftEnabled, instanceId, bootCounter, clusterId, epoch, foundings, fence, members);
     }
@@ -92,9 +92,10 @@ public record StoredIdentity(
     }
 
     /** This directory as the only founder of a new epoch, without any earlier fence. */
-    StoredIdentity refounded(String newNodeId, String newAddress, boolean newRaftEnabled, BootstrapRecord founding) {
+    StoredIdentity withNewEpoch(
+            String newNodeId, String newAddress, boolean newRaftEnabled, BootstrapRecord bootstrapRecord) {
         List<BootstrapRecord> all = new ArrayList<>(foundings);
-        all.add(founding);
+        all.add(bootstrapRecord);
         return new StoredIdentity(
                 newNodeId,
                 newAddress,
@@ -102,7 +103,7 @@ public record StoredIdentity(
                 instanceId,
                 bootCounter,
                 clusterId,
-                founding.epoch(),
+                bootstrapRecord.epoch(),
                 all,
                 null,
                 List.of());

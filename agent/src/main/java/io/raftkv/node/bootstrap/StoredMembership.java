@@ -19,11 +19,11 @@ final class StoredMembership {
         long snapshotIndex = snapshot.map(SnapshotManifest::index).orElse(0L);
         Optional<LoggedConfiguration> logged = log.filter(facts -> facts.lastIndex() >= snapshotIndex)
                 .flatMap(WalSummary::configuration)
-                .filter(found -> found.index() > identity.foundingIndex());
+                .filter(inspection -> inspection.index() > identity.bootstrapIndex());
         if (logged.isPresent()) {
             return logged.get().members();
         }
-        if (snapshot.isPresent() && snapshotIndex > identity.foundingIndex()) {
+        if (snapshot.isPresent() && snapshotIndex > identity.bootstrapIndex()) {
             return GroupConfiguration.stable(membership(snapshot.get()));
         }
         // Nothing was logged since the epoch was opened, and an epoch starts with its founder as the only member.
@@ -32,7 +32,7 @@ final class StoredMembership {
     }
 
     /** Whether a member is the only voter of its group, as far as its own disk knows. */
-    static boolean isLoneVoter(StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
+    static boolean isSoleVoter(StoredIdentity identity, Optional<WalSummary> log, Optional<SnapshotManifest> snapshot) {
         GroupConfiguration members = of(identity, log, snapshot);
         List<PeerAddress> self = List.of(PeerAddress.parse(identity.address()));
         return members.voters().equals(self)

@@ -21,34 +21,34 @@ import java.util.UUID;
 /** What a scan of {@code *.wal} found, and how the log fits a snapshot. Changes nothing on disk. */
 final class WalSummary {
     private final WalReport report;
-    private final TreeMap<Long, Long> termFrom;
+    private final TreeMap<Long, Long> termStarts;
     private final Optional<WalEntry> lastConfiguration;
 
-    private WalSummary(WalReport report, TreeMap<Long, Long> termFrom, Optional<WalEntry> lastConfiguration) {
+    private WalSummary(WalReport report, TreeMap<Long, Long> termStarts, Optional<WalEntry> lastConfiguration) {
         this.report = report;
-        this.termFrom = termFrom;
+        this.termStarts = termStarts;
         this.lastConfiguration = lastConfiguration;
     }
 
     static WalSummary scan(Disk disk, Path directory) throws IOException {
-        TreeMap<Long, Long> termFrom = new TreeMap<>();
+        TreeMap<Long, Long> termStarts = new TreeMap<>();
         WalEntry[] configuration = new WalEntry[1];
         WalReport report = new WalScanner(disk, directory).run((entry, file, offset, length) -> {
-            if (termFrom.isEmpty() || termFrom.lastEntry().getValue() != entry.term()) {
-                termFrom.put(entry.index(), entry.term());
+            if (termStarts.isEmpty() || termStarts.lastEntry().getValue() != entry.term()) {
+                termStarts.put(entry.index(), entry.term());
             }
             if (entry.type() == WalEntryType.CONFIGURATION) {
                 configuration[0] = entry;
             }
         });
-        return new WalSummary(report, termFrom, Optional.ofNullable(configuration[0]));
+        return new WalSummary(report, termStarts, Optional.ofNullable(configuration[0]));
     }
 
     /** Compares cluster, epoch, term and index, like Raft's log matching (Raft paper, section 5.3). */
-    WalContinuity fits(SnapshotManifest manifest) {
-        WalContinuity alone = alone(manifest.clusterId());
-        if (alone != WalContinuity.CONTINUES) {
-            return alone;
+    WalContinuity continuityWith(SnapshotManifest manifest) {
+        WalContinuity integrity = integrity(manifest.clusterId());
+        if (integrity != WalContinuity.CONTINUES) {
+            return integrity;
         }
         long index = manifest.index();
         if (index + 1 < report.firstIndex()) {
@@ -56,12 +56,13 @@ final class WalSummary {
         }
         if (index > report.lastIndex()) {
             // After a reset, a log starts where its snapshot ended, and does not know the term there.
-            return index + 1 == report.firstIndex() && termBeforeFits(manifest) && epochFits(manifest)
+            return index + 1 == report.firstIndex() && previousTermMatches(manifest) && epochMatches(manifest)
                     ? WalContinuity.CONTINUES
                     : WalContinuity.BEHIND;
         }
-        boolean sameTerm = index < report.firstIndex() ? termBeforeFits(manifest) : termAt(index) == manifest.term();
-        return sameTerm && epochFits(manifest) ? WalContinuity.CONTINUES : WalContinuity.APART;
+        boolean sameTerm =
+                index < report.firstIndex() ? previousTermMatches(manifest) : termAt(index) == manifest.term();
+        return sameTerm && epochMatches(manifest) ? WalContinuity.CONTINUES : WalContinuity.APART;
     }
 
     /**
@@ -69,15 +70,15 @@ final class WalSummary {
      *
      * @param expected cluster that it must belong to; any one will do when empty
      */
-    WalContinuity fitsNothing(Optional<UUID> expected) {
+    WalContinuity continuityWithoutSnapshot(Optional<UUID> expected) {
         if (report.segments().isEmpty()) {
             return report.verdict().usable() ? WalContinuity.CONTINUES : WalContinuity.DAMAGED;
         }
-        WalContinuity alone = alone(expected.orElseGet(() -> clusterId().orElseThrow()));
-        return alone == WalContinuity.CONTINUES && report.firstIndex() > 1 ? WalContinuity.APART : alone;
+        WalContinuity integrity = integrity(expected.orElseGet(() -> clusterId().orElseThrow()));
+        return integrity == WalContinuity.CONTINUES && report.firstIndex() > 1 ? WalContinuity.APART : integrity;
     }
 
-    private WalContinuity alone(UUID expected) {
+    private WalContinuity integrity(UUID expected) {
         WalVerdict verdict = report.verdict();
         if (verdict instanceof WalVerdict.ForeignCluster) {
             return WalContinuity.FOREIGN;
@@ -93,7 +94,7 @@ final class WalSummary {
                 : WalContinuity.CONTINUES;
     }
 
-    private boolean termBeforeFits(SnapshotManifest manifest) {
+    private boolean previousTermMatches(SnapshotManifest manifest) {
         return report.termBefore() == 0 || report.termBefore() == manifest.term();
     }
 
@@ -101,7 +102,7 @@ final class WalSummary {
      * Within one epoch, an index has only one content. A segment may have a higher epoch than the snapshot only if it
      * starts right after it: then that epoch was founded from the snapshot.
      */
-    private boolean epochFits(SnapshotManifest manifest) {
+    private boolean epochMatches(SnapshotManifest manifest) {
         long index = manifest.index();
         for (SegmentInfo segment : report.segments()) {
             if (segment.firstIndex() <= index && index <= segment.lastIndex()) {
@@ -112,7 +113,7 @@ final class WalSummary {
     }
 
     private long termAt(long index) {
-        return termFrom.floorEntry(index).getValue();
+        return termStarts.floorEntry(index).getValue();
     }
 
     /** Of the first segment; empty when no segment could be read. */
@@ -125,8 +126,8 @@ final class WalSummary {
     }
 
     /** The index from which on each term holds. */
-    NavigableMap<Long, Long> termFrom() {
-        return Collections.unmodifiableNavigableMap(termFrom);
+    NavigableMap<Long, Long> termStarts() {
+        return Collections.unmodifiableNavigableMap(termStarts);
     }
 
     long lastIndex() {
@@ -149,7 +150,7 @@ final class WalSummary {
     }
 
     /** For the operator: how far it reaches, until when, and what is wrong with it. */
-    String text() {
+    String describe() {
         String range = report.isEmpty()
                 ? "no entries, the next one is " + report.firstIndex()
                 : "entries " + report.firstIndex() + " to " + report.lastIndex() + ", starting in "

@@ -20,9 +20,9 @@ public final class BootId {
     }
 
     /**
-     * Whether {@code seen}, which members recorded, shows that the directory behind {@code mine} is an old copy.
+     * Whether {@code seen}, which members recorded, shows that the directory behind {@code local} is an old copy.
      */
-    public static boolean showsOldCopy(long seen, long mine) {
-        return seen != mine && counter(seen) >= counter(mine);
+    public static boolean indicatesStaleDataDir(long seen, long local) {
+        return seen != local && counter(seen) >= counter(local);
     }
 }

@@ -19,7 +19,7 @@ public final class FormatNegotiation {
      * The members that do not read these versions, running or not, because all of them will read the log. Who has not asked
      * to join yet is checked when it does.
      */
-    public static List<String> tooOldFor(Map<String, Integer> versions, MemberDirectory directory) {
+    public static List<String> incompatibleMembers(Map<String, Integer> versions, MemberDirectory directory) {
         return directory.contents().members().values().stream()
                 .map(VersionedRecord::value)
                 .filter(member -> member.instanceId() != null)
@@ -33,11 +33,12 @@ public final class FormatNegotiation {
      * @param written the formats of which the cluster writes a later version than the first
      * @throws ApiException when this node could not read what the cluster writes
      */
-    public static void require(Map<String, Integer> written, String nodeId, String version, SupportedFormats reads) {
+    public static void requireCompatible(
+            Map<String, Integer> written, String nodeId, String version, SupportedFormats reads) {
         TreeSet<String> formats = new TreeSet<>(reads.newest().keySet());
         formats.addAll(written.keySet());
         for (String format : formats) {
-            int common = written.getOrDefault(format, SupportedFormats.FIRST);
+            int common = written.getOrDefault(format, SupportedFormats.INITIAL_VERSION);
             if (common < reads.oldest(format) || common > reads.newest(format)) {
                 throw new ApiException(
                         ErrorCode.CONFLICT,

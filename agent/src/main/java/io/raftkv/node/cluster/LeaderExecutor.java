@@ -25,43 +25,43 @@ import org.slf4j.LoggerFactory;
 public final class LeaderExecutor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderExecutor.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    private static final int WAITING_REQUESTS_MAX = 64;
+    private static final int MAX_QUEUED_REQUESTS = 64;
     private static final Duration POLL = Duration.ofMillis(5);
 
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledThreadPoolExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final List<PeriodicTask> looks = new CopyOnWriteArrayList<>();
+    private final List<PeriodicTask> periodicTasks = new CopyOnWriteArrayList<>();
     private final Consumer<Throwable> fatal;
-    private ScheduledFuture<?> ticking;
+    private ScheduledFuture<?> tickFuture;
 
     /** @param fatal hears of a broken invariant, which must end the process */
     public LeaderExecutor(Consumer<Throwable> fatal) {
         this.fatal = fatal;
-        this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("raftkv-leader-duties"));
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("raftkv-leader-duties"));
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Adds a regular duty; it must return at once where this node does not lead. */
-    public void regularly(Runnable duty) {
-        looks.add(new PeriodicTask(duty));
+    public void addPeriodicTask(Runnable action) {
+        periodicTasks.add(new PeriodicTask(action));
     }
 
     public void start() {
-        ticking = thread.scheduleWithFixedDelay(this::look, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        tickFuture = executor.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Checks soon, not only at the next tick. */
     public void wake() {
         try {
-            thread.execute(this::look);
+            executor.execute(this::tick);
         } catch (RejectedExecutionException e) {
             log.debug("leader tasks have ended, wake-up ignored");
         }
     }
 
     /** Submits a request that needs a leader who has applied all that earlier ones committed. */
-    public <T> CompletableFuture<T> asLeader(ServingGate gate, MembershipWriter changes, Callable<T> request) {
-        return gate.faultRefusal()
+    public <T> CompletableFuture<T> submitAsLeader(ServingGate gate, MembershipWriter changes, Callable<T> request) {
+        return gate.faultRejection()
                 .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
                 .orElseGet(() -> submit(() -> {
                     changes.awaitLeadership();
@@ -71,31 +71,31 @@ public final class LeaderExecutor implements AutoCloseable {
 
     /** Runs one request after those before it. */
     public <T> CompletableFuture<T> submit(Callable<T> request) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        if (waiting.incrementAndGet() > WAITING_REQUESTS_MAX) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        if (waiting.incrementAndGet() > MAX_QUEUED_REQUESTS) {
             waiting.decrementAndGet();
-            answer.completeExceptionally(
+            result.completeExceptionally(
                     new ApiException(ErrorCode.OVERLOADED, "too many membership requests are waiting"));
-            return answer;
+            return result;
         }
         try {
-            thread.execute(() -> run(request, answer));
+            executor.execute(() -> run(request, result));
         } catch (RejectedExecutionException e) {
             waiting.decrementAndGet();
-            answer.completeExceptionally(new ApiException(ErrorCode.NOT_READY, "this node is stopping"));
+            result.completeExceptionally(new ApiException(ErrorCode.NOT_READY, "this node is stopping"));
         }
-        return answer;
+        return result;
     }
 
-    private <T> void run(Callable<T> request, CompletableFuture<T> answer) {
+    private <T> void run(Callable<T> request, CompletableFuture<T> result) {
         waiting.decrementAndGet();
         try {
-            answer.complete(request.call());
+            result.complete(request.call());
         } catch (Exception failure) {
-            answer.completeExceptionally(failure);
-        } catch (Error broken) {
-            answer.completeExceptionally(broken);
-            fatal.accept(broken);
+            result.completeExceptionally(failure);
+        } catch (Error error) {
+            result.completeExceptionally(error);
+            fatal.accept(error);
         }
     }
 
@@ -114,39 +114,39 @@ public final class LeaderExecutor implements AutoCloseable {
     }
 
     /** Each duty runs on its own: if one fails, the others still run. */
-    private void look() {
-        looks.forEach(this::look);
+    private void tick() {
+        periodicTasks.forEach(this::tick);
     }
 
-    private void look(PeriodicTask look) {
+    private void tick(PeriodicTask tick) {
         try {
-            look.duty.run();
-            look.lastFailure = "";
+            tick.action.run();
+            tick.lastFailure = "";
         } catch (RuntimeException failure) {
-            if (!failure.toString().equals(look.lastFailure)) {
-                look.lastFailure = failure.toString();
-                log.warn("leader task failed, will retry error={}", look.lastFailure);
+            if (!failure.toString().equals(tick.lastFailure)) {
+                tick.lastFailure = failure.toString();
+                log.warn("leader task failed, will retry error={}", tick.lastFailure);
             }
-        } catch (Error broken) {
-            fatal.accept(broken);
+        } catch (Error error) {
+            fatal.accept(error);
         }
     }
 
     /** A duty and the reason of its last failure, so that a lasting failure is logged only once. */
     private static final class PeriodicTask {
-        private final Runnable duty;
+        private final Runnable action;
         private String lastFailure = "";
 
-        PeriodicTask(Runnable duty) {
-            this.duty = duty;
+        PeriodicTask(Runnable action) {
+            this.action = action;
         }
     }
 
     @Override
     public void close() {
-        if (ticking != null) {
-            ticking.cancel(false);
+        if (tickFuture != null) {
+            tickFuture.cancel(false);
         }
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -37,7 +37,7 @@ public final class LeaderTracker {
 
     /** What a request that only the leader can serve must be answered with, empty on the leader. */
     public Optional<ApiException> notLeader() {
-        return engine.leads() ? Optional.empty() : Optional.of(new NotLeaderException(leaderHttp(engine.status())));
+        return engine.isLeader() ? Optional.empty() : Optional.of(new NotLeaderException(leaderHttp(engine.status())));
     }
 
     /** The error for a write that failed with {@code failure}. */
@@ -56,8 +56,8 @@ public final class LeaderTracker {
                     ErrorCode.OUTCOME_UNKNOWN,
                     "the write was not confirmed within limits.request_timeout; it may still take effect");
         }
-        return cause instanceof ApiException known
-                ? known
+        return cause instanceof ApiException apiError
+                ? apiError
                 : new ApiException(ErrorCode.INTERNAL, "the write failed: " + cause);
     }
 
@@ -79,8 +79,8 @@ public final class LeaderTracker {
                             + " behind, or a quorum is unreachable. Try another node, or use ?consistency=stale to"
                             + " read this node's local state");
         }
-        return cause instanceof ApiException known
-                ? known
+        return cause instanceof ApiException apiError
+                ? apiError
                 : new ApiException(ErrorCode.INTERNAL, "the read failed: " + cause);
     }
 

@@ -19,15 +19,15 @@ public final class MemberDirectory implements SystemRecordCache {
     private static final String MEMBER_PREFIX = "member/";
     private static final String TOMBSTONE_PREFIX = "tombstone/";
 
-    private volatile MemberRecords contents = new MemberRecords(Map.of(), Map.of());
+    private volatile MemberRecords memberRecords = new MemberRecords(Map.of(), Map.of());
 
     public MemberRecords contents() {
-        return contents;
+        return memberRecords;
     }
 
     /** Ids of the members that have a vote or are about to get one. */
     public Set<String> voters() {
-        return contents.members().values().stream()
+        return memberRecords.members().values().stream()
                 .map(VersionedRecord::value)
                 .filter(member -> member.intent() != MemberIntent.NONVOTER)
                 .map(MemberRecord::nodeId)
@@ -35,8 +35,8 @@ public final class MemberDirectory implements SystemRecordCache {
     }
 
     /** Whether the join of this very data directory, or the removal that followed it, has been applied here. */
-    public boolean records(NodeIdentity self) {
-        MemberRecords now = contents;
+    public boolean hasRecordOf(NodeIdentity self) {
+        MemberRecords now = memberRecords;
         VersionedRecord<MemberRecord> member = now.members().get(self.nodeId());
         VersionedRecord<MemberTombstone> tombstone = now.tombstones().get(self.nodeId());
         return member != null && self.instanceId().equals(member.value().instanceId())
@@ -56,19 +56,19 @@ public final class MemberDirectory implements SystemRecordCache {
             tombstones.put(idOf(key, TOMBSTONE_PREFIX), SystemRecordCache.decode(value, MemberTombstone.class));
             return true;
         });
-        contents = new MemberRecords(members, tombstones);
+        memberRecords = new MemberRecords(members, tombstones);
     }
 
     @Override
-    public synchronized void applied(Bytes key, StoredValue value) {
+    public synchronized void onApplied(Bytes key, StoredValue value) {
         if (isMemberKey(key)) {
-            Map<String, VersionedRecord<MemberRecord>> members = new TreeMap<>(contents.members());
-            follow(idOf(key, MEMBER_PREFIX), value, MemberRecord.class, members);
-            contents = new MemberRecords(members, contents.tombstones());
+            Map<String, VersionedRecord<MemberRecord>> members = new TreeMap<>(memberRecords.members());
+            applyChange(idOf(key, MEMBER_PREFIX), value, MemberRecord.class, members);
+            memberRecords = new MemberRecords(members, memberRecords.tombstones());
         } else if (key.startsWith(Bytes.utf8(TOMBSTONE_PREFIX))) {
-            Map<String, VersionedRecord<MemberTombstone>> tombstones = new TreeMap<>(contents.tombstones());
-            follow(idOf(key, TOMBSTONE_PREFIX), value, MemberTombstone.class, tombstones);
-            contents = new MemberRecords(contents.members(), tombstones);
+            Map<String, VersionedRecord<MemberTombstone>> tombstones = new TreeMap<>(memberRecords.tombstones());
+            applyChange(idOf(key, TOMBSTONE_PREFIX), value, MemberTombstone.class, tombstones);
+            memberRecords = new MemberRecords(memberRecords.members(), tombstones);
         }
     }
 
@@ -84,7 +84,7 @@ public final class MemberDirectory implements SystemRecordCache {
         return new Mutation.Delete(memberKey(nodeId));
     }
 
-    public static Mutation lift(String nodeId) {
+    public static Mutation deleteTombstone(String nodeId) {
         return new Mutation.Delete(tombstoneKey(nodeId));
     }
 
@@ -100,7 +100,8 @@ public final class MemberDirectory implements SystemRecordCache {
         return Bytes.utf8(TOMBSTONE_PREFIX + nodeId);
     }
 
-    private static <T> void follow(String id, StoredValue value, Class<T> type, Map<String, VersionedRecord<T>> into) {
+    private static <T> void applyChange(
+            String id, StoredValue value, Class<T> type, Map<String, VersionedRecord<T>> into) {
         if (value == null) {
             into.remove(id);
         } else {

@@ -18,16 +18,16 @@ public record MemberRecord(@JsonUnwrapped NodeDescription node, MemberIntent int
     }
 
     /** For people and their programs. */
-    public String shownHttp() {
+    public String displayUrl() {
         return announcedHttp != null ? announcedHttp : http();
     }
 
-    public MemberRecord with(MemberIntent newIntent) {
+    public MemberRecord withIntent(MemberIntent newIntent) {
         return new MemberRecord(node, newIntent, announcedHttp);
     }
 
     /** This record with what the node says of itself now; its address stays. */
-    public MemberRecord heard(PeerHello hello) {
+    public MemberRecord updatedFrom(PeerHello hello) {
         NodeDescription now = hello.node();
         return new MemberRecord(
                 new NodeDescription(

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 public final class MembershipWriter {
     private final RaftEngine engine;
     private final CommandWriter writer;
-    private final LeaderTracker leadership;
+    private final LeaderTracker leaderTracker;
     private final BooleanSupplier upToDate;
     private final Duration timeout;
 
@@ -30,24 +30,24 @@ public final class MembershipWriter {
     public MembershipWriter(
             RaftEngine engine,
             CommandWriter writer,
-            LeaderTracker leadership,
+            LeaderTracker leaderTracker,
             BooleanSupplier upToDate,
             Duration timeout) {
         this.engine = engine;
         this.writer = writer;
-        this.leadership = leadership;
+        this.leaderTracker = leaderTracker;
         this.upToDate = upToDate;
         this.timeout = timeout;
     }
 
-    public boolean leads() {
-        return leadership.notLeader().isEmpty();
+    public boolean isLeader() {
+        return leaderTracker.notLeader().isEmpty();
     }
 
     /** Fails unless this node leads. */
     public void requireLeadership() {
-        leadership.notLeader().ifPresent(refusal -> {
-            throw refusal;
+        leaderTracker.notLeader().ifPresent(notLeader -> {
+            throw notLeader;
         });
     }
 
@@ -56,10 +56,10 @@ public final class MembershipWriter {
      * its view of the members and of the lease may be out of date.
      */
     void awaitLeadership() {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         requireLeadership();
         while (!upToDate.getAsBoolean()) {
-            if (System.nanoTime() - begun > timeout.toNanos()) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
                 throw new ApiException(
                         ErrorCode.NO_LEADER,
                         "this node was just elected and is still applying entries from earlier leaders: nothing was changed;"
@@ -90,23 +90,24 @@ public final class MembershipWriter {
     }
 
     /** Waits for a change of the configuration that the engine has started. */
-    public void await(String what, CompletableFuture<Void> change) {
+    public void await(String description, CompletableFuture<Void> change) {
         try {
             change.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new ApiException(
                     ErrorCode.OUTCOME_UNKNOWN,
-                    what + " has started but is not confirmed yet; the leader continues with it, see /cluster/nodes");
+                    description
+                            + " has started but is not confirmed yet; the leader continues with it, see /cluster/nodes");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MembershipChangeException failed) {
                 throw new ApiException(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        what + " failed (" + failed.getMessage() + "); the leader will retry");
+                        description + " failed (" + failed.getMessage() + "); the leader will retry");
             }
-            throw leadership.writeFailure(e.getCause());
+            throw leaderTracker.writeFailure(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ApiException(ErrorCode.OUTCOME_UNKNOWN, what + " was interrupted: this node is stopping");
+            throw new ApiException(ErrorCode.OUTCOME_UNKNOWN, description + " was interrupted: this node is stopping");
         }
     }
 

@@ -23,7 +23,8 @@ public record NodeIdentity(
         String version) {
     /** As others hear it. */
     public NodeDescription description() {
-        return new NodeDescription(nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READ);
+        return new NodeDescription(
+                nodeId, address.toString(), http, instanceId, bootId, version, AgentFormats.READABLE);
     }
 
     /** {@code <cluster id>/<epoch>}. */

@@ -32,7 +32,7 @@ public final class OperationLeaseService implements LeaseService {
 
     private final LeaseRecord record;
     private final MembershipWriter changes;
-    private final LeaderExecutor duties;
+    private final LeaderExecutor executor;
     private final ServingGate gate;
     private final LongSupplier nanoTime;
     private final LongSupplier clockMillis;
@@ -42,25 +42,25 @@ public final class OperationLeaseService implements LeaseService {
     public OperationLeaseService(
             LeaseRecord record,
             MembershipWriter changes,
-            LeaderExecutor duties,
+            LeaderExecutor executor,
             ServingGate gate,
             LongSupplier nanoTime,
             LongSupplier clockMillis) {
         this.record = record;
         this.changes = changes;
-        this.duties = duties;
+        this.executor = executor;
         this.gate = gate;
         this.nanoTime = nanoTime;
         this.clockMillis = clockMillis;
     }
 
     /** This node has just become leader. What it saw in an earlier term says nothing about renewals since then. */
-    public synchronized void leadershipGained() {
+    public synchronized void onLeadershipGained() {
         seenRevision = -1;
     }
 
     /** Called regularly by {@link LeaderExecutor}: the time to live of a lease is counted from here. */
-    public synchronized void look() {
+    public synchronized void observeRenewal() {
         long revision = record.current().revision();
         if (revision != seenRevision) {
             seenRevision = revision;
@@ -70,59 +70,59 @@ public final class OperationLeaseService implements LeaseService {
 
     @Override
     public LeaseResponse current() {
-        VersionedRecord<OperationLease> now = record.current();
-        if (!now.value().isHeld() || !changes.leads()) {
-            return now.value().response();
+        VersionedRecord<OperationLease> stored = record.current();
+        if (!stored.value().isHeld() || !changes.isLeader()) {
+            return stored.value().toResponse();
         }
-        look();
-        return now.value().response().expiringIn(left(now.value()));
+        observeRenewal();
+        return stored.value().toResponse().expiringIn(remainingMillis(stored.value()));
     }
 
     @Override
     public CompletableFuture<LeaseResponse> acquire(LeaseRequest request) {
-        String holder = text("holder", request.holder());
-        String operation = text("operation", request.operation());
+        String holder = requireText("holder", request.holder());
+        String operation = requireText("operation", request.operation());
         Duration ttl = ttl(request.ttlMs());
         return onLeader(() -> {
-            VersionedRecord<OperationLease> now = record.current();
-            boolean inForce = isInForce(now);
-            if (inForce
+            VersionedRecord<OperationLease> stored = record.current();
+            boolean active = isActive(stored);
+            if (active
                     && (request.takeOver() == null
-                            || request.takeOver() != now.value().lease())) {
-                throw held(now.value());
+                            || request.takeOver() != stored.value().lease())) {
+                throw leaseHeldError(stored.value());
             }
-            OperationLease next = now.value().next(holder, operation, clockMillis.getAsLong(), ttl);
-            write(now, next);
+            OperationLease next = stored.value().next(holder, operation, clockMillis.getAsLong(), ttl);
+            write(stored, next);
             log.info(
                     "lease given lease={} holder=\"{}\" operation=\"{}\" taken_over={}",
                     next.lease(),
                     holder,
                     operation,
-                    inForce);
-            return next.response();
+                    active);
+            return next.toResponse();
         });
     }
 
     @Override
     public CompletableFuture<LeaseResponse> renew(long lease) {
         return onLeader(() -> {
-            VersionedRecord<OperationLease> now = record.current();
-            requireCurrent(lease, now.value());
-            write(now, now.value());
-            return now.value().response();
+            VersionedRecord<OperationLease> stored = record.current();
+            requireCurrent(lease, stored.value());
+            write(stored, stored.value());
+            return stored.value().toResponse();
         });
     }
 
     @Override
     public CompletableFuture<LeaseResponse> release(long lease) {
         return onLeader(() -> {
-            VersionedRecord<OperationLease> now = record.current();
-            if (now.value().lease() != lease || !now.value().isHeld()) {
-                return now.value().response();
+            VersionedRecord<OperationLease> stored = record.current();
+            if (stored.value().lease() != lease || !stored.value().isHeld()) {
+                return stored.value().toResponse();
             }
-            write(now, now.value().givenBack());
+            write(stored, stored.value().released());
             log.info("lease released lease={}", lease);
-            return now.value().givenBack().response();
+            return stored.value().released().toResponse();
         });
     }
 
@@ -134,11 +134,11 @@ public final class OperationLeaseService implements LeaseService {
      */
     public void require(OptionalLong lease) {
         changes.awaitLeadership();
-        VersionedRecord<OperationLease> now = record.current();
+        VersionedRecord<OperationLease> stored = record.current();
         if (lease.isPresent()) {
-            requireCurrent(lease.getAsLong(), now.value());
-        } else if (isInForce(now)) {
-            throw held(now.value());
+            requireCurrent(lease.getAsLong(), stored.value());
+        } else if (isActive(stored)) {
+            throw leaseHeldError(stored.value());
         }
     }
 
@@ -148,37 +148,37 @@ public final class OperationLeaseService implements LeaseService {
     }
 
     /** An expired lease that nobody else took is still the only one. Its holder was slow, and may continue. */
-    private static void requireCurrent(long lease, OperationLease now) {
-        if (now.lease() != lease || !now.isHeld()) {
+    private static void requireCurrent(long lease, OperationLease stored) {
+        if (stored.lease() != lease || !stored.isHeld()) {
             throw new ApiException(
                     ErrorCode.LEASE_LOST,
                     "lease " + lease + " is no longer valid: "
-                            + (now.isHeld()
-                                    ? now.holder() + " holds lease " + now.lease() + " for " + now.operation()
+                            + (stored.isHeld()
+                                    ? stored.holder() + " holds lease " + stored.lease() + " for " + stored.operation()
                                     : "it was released")
                             + "; nothing was changed");
         }
     }
 
-    private boolean isInForce(VersionedRecord<OperationLease> lease) {
-        look();
-        return lease.value().isHeld() && age() <= lease.value().ttlMillis();
+    private boolean isActive(VersionedRecord<OperationLease> lease) {
+        observeRenewal();
+        return lease.value().isHeld() && ageMillis() <= lease.value().ttlMillis();
     }
 
-    private synchronized long age() {
+    private synchronized long ageMillis() {
         return Duration.ofNanos(nanoTime.getAsLong() - seenNanos).toMillis();
     }
 
-    private long left(OperationLease lease) {
-        return Math.max(0, lease.ttlMillis() - age());
+    private long remainingMillis(OperationLease lease) {
+        return Math.max(0, lease.ttlMillis() - ageMillis());
     }
 
-    private ApiException held(OperationLease lease) {
+    private ApiException leaseHeldError(OperationLease lease) {
         return new ApiException(
                 ErrorCode.LEASE_HELD,
                 lease.holder() + " holds lease " + lease.lease() + " for '" + lease.operation() + "' since "
-                        + lease.response().since() + "; it expires in "
-                        + Duration.ofMillis(left(lease)).toSeconds()
+                        + lease.toResponse().since() + "; it expires in "
+                        + Duration.ofMillis(remainingMillis(lease)).toSeconds()
                         + " s unless it is renewed. It can also be taken over by its number");
     }
 
@@ -187,10 +187,10 @@ public final class OperationLeaseService implements LeaseService {
     }
 
     private <T> CompletableFuture<T> onLeader(Callable<T> request) {
-        return duties.asLeader(gate, changes, request);
+        return executor.submitAsLeader(gate, changes, request);
     }
 
-    private static String text(String field, String value) {
+    private static String requireText(String field, String value) {
         if (value == null || value.isBlank()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "field '" + field + "' is missing");
         }
@@ -247,11 +247,11 @@ public final class OperationLeaseService implements LeaseService {
             return new OperationLease(lease + PER_EPOCH_MAX, null, null, 0, 0);
         }
 
-        OperationLease givenBack() {
+        OperationLease released() {
             return new OperationLease(lease, null, null, 0, 0);
         }
 
-        LeaseResponse response() {
+        LeaseResponse toResponse() {
             return isHeld()
                     ? new LeaseResponse(
                             lease,

@@ -9,29 +9,29 @@ import java.util.function.BooleanSupplier;
  * @param recordsAreCurrent whether this node has caught up since its start
  */
 public record PeerConnectionPolicy(AgentConfig config, BooleanSupplier recordsAreCurrent) {
-    private static final String PLAIN = "http://";
+    private static final String HTTP_PREFIX = "http://";
 
     /** Where to call a URL that an operator wrote. With {@code tls.plain: accepted} every member has TLS on the same port. */
-    public String toNamed(String url) {
-        return config.tls().isChangingOver() && !config.tls().callsPlainly() ? encrypted(url) : url;
+    public String resolveConfiguredUrl(String url) {
+        return config.tls().isMigrating() && !config.tls().sendsPlaintext() ? toHttps(url) : url;
     }
 
     /**
      * Where to call the URL in a member's record. A closed node may start from a snapshot of the time when its cluster was
      * open, and would send the token readably to members that no longer answer there.
      */
-    public String toRecorded(String url) {
-        return config.isClosed() && !recordsAreCurrent.getAsBoolean() ? encrypted(url) : toNamed(url);
+    public String resolveRecordedUrl(String url) {
+        return config.isSecured() && !recordsAreCurrent.getAsBoolean() ? toHttps(url) : resolveConfiguredUrl(url);
     }
 
     /** Whether secrets go along to this URL. Nobody must overhear one that is not needed yet, and will soon protect the cluster. */
-    public boolean showsSecretsTo(String url) {
-        return !(url.startsWith(PLAIN)
+    public boolean sendsCredentialsTo(String url) {
+        return !(url.startsWith(HTTP_PREFIX)
                 && config.auth().anonymousAdmin()
-                && config.tls().isChangingOver());
+                && config.tls().isMigrating());
     }
 
-    private static String encrypted(String url) {
-        return url.startsWith(PLAIN) ? "https://" + url.substring(PLAIN.length()) : url;
+    private static String toHttps(String url) {
+        return url.startsWith(HTTP_PREFIX) ? "https://" + url.substring(HTTP_PREFIX.length()) : url;
     }
 }

@@ -43,30 +43,30 @@ public final class ServingGate {
     }
 
     /** What a client must be answered with, empty while the node serves. */
-    public Optional<ApiException> refusal() {
-        Map<NotServingReason, HealthProblem> now = closed;
-        if (now.isEmpty()) {
+    public Optional<ApiException> rejection() {
+        Map<NotServingReason, HealthProblem> reasons = closed;
+        if (reasons.isEmpty()) {
             return Optional.empty();
         }
         Map.Entry<NotServingReason, HealthProblem> first =
-                now.entrySet().iterator().next();
+                reasons.entrySet().iterator().next();
         return Optional.of(
                 new ApiException(first.getKey().code(), first.getValue().text()));
     }
 
-    /** As {@link #refusal}, but a node that is only starting or draining is not refused. */
-    public Optional<ApiException> faultRefusal() {
-        return firstOf(NotServingReason::fault);
+    /** As {@link #rejection}, but a node that is only starting or draining is not refused. */
+    public Optional<ApiException> faultRejection() {
+        return firstRejection(NotServingReason::fault);
     }
 
-    /** As {@link #faultRefusal}, but a suspended node may remove: the member that suspends it, above all. */
-    public Optional<ApiException> removalRefusal() {
-        return firstOf(NotServingReason::fences);
+    /** As {@link #faultRejection}, but a suspended node may remove: the member that suspends it, above all. */
+    public Optional<ApiException> removalRejection() {
+        return firstRejection(NotServingReason::fences);
     }
 
-    private Optional<ApiException> firstOf(Predicate<NotServingReason> refused) {
+    private Optional<ApiException> firstRejection(Predicate<NotServingReason> filter) {
         return closed.entrySet().stream()
-                .filter(entry -> refused.test(entry.getKey()))
+                .filter(entry -> filter.test(entry.getKey()))
                 .findFirst()
                 .map(entry ->
                         new ApiException(entry.getKey().code(), entry.getValue().text()));

@@ -25,17 +25,17 @@ public abstract class SingleRecordCache<T> implements SystemRecordCache {
 
     @Override
     public void load(KeySpaceReader reader) {
-        follow(reader.get(KeyNamespace.SYSTEM, recordKey));
+        update(reader.get(KeyNamespace.SYSTEM, recordKey));
     }
 
     @Override
-    public void applied(Bytes key, StoredValue value) {
+    public void onApplied(Bytes key, StoredValue value) {
         if (key.equals(recordKey)) {
-            follow(value);
+            update(value);
         }
     }
 
-    private void follow(StoredValue value) {
+    private void update(StoredValue value) {
         current = value == null ? absent : SystemRecordCache.decode(value, type);
     }
 }

@@ -13,7 +13,7 @@ public interface SystemRecordCache {
     void load(KeySpaceReader reader);
 
     /** Follows one change of the system space, {@code null} for a removed key; ignores keys that are not its own. */
-    void applied(Bytes key, StoredValue value);
+    void onApplied(Bytes key, StoredValue value);
 
     static <T> VersionedRecord<T> decode(StoredValue value, Class<T> type) {
         try {

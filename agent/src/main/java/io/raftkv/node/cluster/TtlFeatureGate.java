@@ -22,10 +22,10 @@ public final class TtlFeatureGate {
     private final MemberDirectory members;
     private final MembershipWriter changes;
     private final OperationLeaseService leases;
-    private final LeaderExecutor duties;
+    private final LeaderExecutor executor;
     private final ServingGate gate;
     /** Shared by all who come while it is under way: that thread takes only a few requests at a time. */
-    private CompletableFuture<Boolean> raising = CompletableFuture.completedFuture(false);
+    private CompletableFuture<Boolean> enabling = CompletableFuture.completedFuture(false);
 
     /** @param inUse whether this node has applied an entry of version 2 */
     public TtlFeatureGate(
@@ -33,25 +33,26 @@ public final class TtlFeatureGate {
             MemberDirectory members,
             MembershipWriter changes,
             OperationLeaseService leases,
-            LeaderExecutor duties,
+            LeaderExecutor executor,
             ServingGate gate) {
         this.inUse = inUse;
         this.members = members;
         this.changes = changes;
         this.leases = leases;
-        this.duties = duties;
+        this.executor = executor;
         this.gate = gate;
     }
 
     /** Followers ask this too before they forward: an earlier leader would not know what is meant. */
-    public Optional<ApiException> refusal() {
-        List<String> earlier =
-                inUse.getAsBoolean() ? List.of() : FormatNegotiation.tooOldFor(AgentFormats.TIMED, members);
-        return earlier.isEmpty()
+    public Optional<ApiException> rejection() {
+        List<String> outdated = inUse.getAsBoolean()
+                ? List.of()
+                : FormatNegotiation.incompatibleMembers(AgentFormats.WITH_TTL, members);
+        return outdated.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ApiException(
                         ErrorCode.NOT_SUPPORTED,
-                        "the agent on " + String.join(", ", earlier)
+                        "the agent on " + String.join(", ", outdated)
                                 + " is too old for TTLs and sessions. Remedy: upgrade it (raftkvctl runbook show"
                                 + " upgrade)"));
     }
@@ -61,20 +62,20 @@ public final class TtlFeatureGate {
      *
      * @return whether this call was the first use
      */
-    public CompletableFuture<Boolean> raise(String caller) {
-        return inUse.getAsBoolean() ? CompletableFuture.completedFuture(false) : raiseOnce(caller);
+    public CompletableFuture<Boolean> enable(String caller) {
+        return inUse.getAsBoolean() ? CompletableFuture.completedFuture(false) : enableOnce(caller);
     }
 
-    private synchronized CompletableFuture<Boolean> raiseOnce(String caller) {
-        if (!raising.isDone()) {
-            return raising.thenApply(first -> false);
+    private synchronized CompletableFuture<Boolean> enableOnce(String caller) {
+        if (!enabling.isDone()) {
+            return enabling.thenApply(first -> false);
         }
-        raising = duties.asLeader(gate, changes, () -> {
+        enabling = executor.submitAsLeader(gate, changes, () -> {
             if (inUse.getAsBoolean()) {
                 return false;
             }
-            refusal().ifPresent(refusal -> {
-                throw refusal;
+            rejection().ifPresent(rejection -> {
+                throw rejection;
             });
             requireNoOperation();
             changes.tick();
@@ -82,16 +83,16 @@ public final class TtlFeatureGate {
                     "first use of TTLs or sessions: version 1.1 can no longer read this cluster caller=\"{}\"", caller);
             return true;
         });
-        return raising;
+        return enabling;
     }
 
     /** It might be bringing an earlier version back. */
     private void requireNoOperation() {
         try {
             leases.require(OptionalLong.empty());
-        } catch (ApiException refused) {
-            if (refused.code() != ErrorCode.LEASE_HELD) {
-                throw refused;
+        } catch (ApiException rejected) {
+            if (rejected.code() != ErrorCode.LEASE_HELD) {
+                throw rejected;
             }
             throw new ApiException(
                     ErrorCode.NOT_SUPPORTED,

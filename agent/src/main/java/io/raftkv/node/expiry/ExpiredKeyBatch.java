@@ -22,10 +22,10 @@ final class ExpiredKeyBatch {
     }
 
     /** For how long the first of them has been due. */
-    long lateMillis(long nowMillis) {
+    long overdueMillis(long nowMillis) {
         return firstEntry == null
                 ? 0
-                : nowMillis - ExpiryKind.DEADLINE.endOf(firstEntry).number();
+                : nowMillis - ExpiryKind.DEADLINE.expiryOf(firstEntry).number();
     }
 
     boolean add(Bytes entry, StoredValue value) {

@@ -38,34 +38,37 @@ final class ExpiredKeyScanner {
     }
 
     /** False if there certainly is no key with a deadline. */
-    synchronized boolean mayBeAny() {
+    synchronized boolean mayHaveDeadlines() {
         return mark != null;
     }
 
     /** As many as one command takes, the earliest first. */
-    ExpiredKeyBatch first(long nowMillis) {
-        Bytes later = KeyExpiry.at(nowMillis + 1).entry(Bytes.EMPTY);
-        ExpiredKeyBatch due = new ExpiredKeyBatch();
+    ExpiredKeyBatch earliest(long nowMillis) {
+        Bytes upperBound = KeyExpiry.atDeadline(nowMillis + 1).indexKey(Bytes.EMPTY);
+        ExpiredKeyBatch expiredKeyBatch = new ExpiredKeyBatch();
         search(from -> {
-            if (from.compareTo(later) >= 0) {
+            if (from.compareTo(upperBound) >= 0) {
                 return from;
             }
-            state.scan(KeyNamespace.SYSTEM, new KeyRange(from, later), false, due::add);
+            state.scan(KeyNamespace.SYSTEM, new KeyRange(from, upperBound), false, expiredKeyBatch::add);
             // Those that were found stay marked until a search finds them gone: their command may fail.
-            return due.firstEntry == null ? later : due.firstEntry;
+            return expiredKeyBatch.firstEntry == null ? upperBound : expiredKeyBatch.firstEntry;
         });
-        return due;
+        return expiredKeyBatch;
     }
 
     /** Looks whether any key has a deadline, however far away. */
-    boolean isAny() {
+    boolean hasDeadlines() {
         search(from -> {
-            List<Bytes> first = new ArrayList<>(1);
+            List<Bytes> earliest = new ArrayList<>(1);
             state.scan(
-                    KeyNamespace.SYSTEM, new KeyRange(from, INDEX.end()), false, (entry, value) -> !first.add(entry));
-            return first.isEmpty() ? null : first.get(0);
+                    KeyNamespace.SYSTEM,
+                    new KeyRange(from, INDEX.end()),
+                    false,
+                    (entry, value) -> !earliest.add(entry));
+            return earliest.isEmpty() ? null : earliest.get(0);
         });
-        return mayBeAny();
+        return mayHaveDeadlines();
     }
 
     /** @param search from the mark to where it belongs now */

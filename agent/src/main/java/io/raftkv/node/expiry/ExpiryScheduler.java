@@ -22,35 +22,35 @@ import org.slf4j.LoggerFactory;
 public final class ExpiryScheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ExpiryScheduler.class);
 
-    static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /** The clock goes into the log this often while keys have deadlines: so much of it may be lost with the leader. */
     static final long TICK_MILLIS = 10_000;
 
-    private static final int SESSIONS_AT_ONCE = 100;
+    private static final int SESSION_BATCH_SIZE = 100;
     /** It rests this many times as long as ending took, so that clients keep most of the write capacity. */
-    private static final int REST_FACTOR = 2;
+    private static final int PAUSE_FACTOR = 2;
 
-    private final ExpiryState deadlines;
+    private final ExpiryState expiryState;
     private final LeaderOperations node;
     private final LongSupplier nanoClock;
-    private final LongAdder endedSessions = new LongAdder();
+    private final LongAdder expiredSessions = new LongAdder();
     private final LongAdder expiredKeys = new LongAdder();
-    private final Thread thread = DaemonThreads.of("raftkv-expiry", this::run);
+    private final Thread thread = DaemonThreads.create("raftkv-expiry", this::run);
     private volatile long backlogMillis;
     private volatile boolean idle = true;
     private volatile boolean closed;
     private boolean started;
     private String lastFailure = "";
 
-    public ExpiryScheduler(ExpiryState deadlines, LeaderOperations node, LongSupplier nanoClock) {
-        this.deadlines = deadlines;
+    public ExpiryScheduler(ExpiryState expiryState, LeaderOperations node, LongSupplier nanoClock) {
+        this.expiryState = expiryState;
         this.node = node;
         this.nanoClock = nanoClock;
     }
 
     /** Without this call nothing ever ends, and the keys stay as a backup has them. */
     public void start() {
-        deadlines.onNews(this::wake);
+        expiryState.onChange(this::wake);
         wake();
     }
 
@@ -60,8 +60,8 @@ public final class ExpiryScheduler implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    long endedSessions() {
-        return endedSessions.sum();
+    long expiredSessions() {
+        return expiredSessions.sum();
     }
 
     long expiredKeys() {
@@ -69,11 +69,11 @@ public final class ExpiryScheduler implements AutoCloseable {
     }
 
     long backlogMillis() {
-        return deadlines.clock.term() == 0 ? 0 : backlogMillis;
+        return expiryState.clock.term() == 0 ? 0 : backlogMillis;
     }
 
     private void wake() {
-        if (idle && deadlines.needLooks()) {
+        if (idle && expiryState.needsExpiryChecks()) {
             synchronized (this) {
                 if (!started) {
                     started = true;
@@ -87,9 +87,9 @@ public final class ExpiryScheduler implements AutoCloseable {
     private void run() {
         while (!closed) {
             idle = true; // before the look, or news in between would wake nobody
-            if (deadlines.needLooks()) {
+            if (expiryState.needsExpiryChecks()) {
                 idle = false;
-                LockSupport.parkNanos(this, turn());
+                LockSupport.parkNanos(this, runOnce());
             } else {
                 LockSupport.park(this);
             }
@@ -97,36 +97,36 @@ public final class ExpiryScheduler implements AutoCloseable {
     }
 
     /** Does what is due, or a part of it, and waits for the outcome. @return how many nanoseconds to rest */
-    long turn() {
-        long term = deadlines.clock.term();
-        if (node.refusal().isPresent()) {
-            return LOOK_NANOS; // who cannot renew must not lose time
+    long runOnce() {
+        long term = expiryState.clock.term();
+        if (node.rejection().isPresent()) {
+            return CHECK_INTERVAL_NANOS; // who cannot renew must not lose time
         }
         try {
-            node.confirm(term).join();
-            long nowMillis = deadlines.clock.confirm(term);
-            long begun = nanoClock.getAsLong();
-            boolean moreSessions = endSessions(term, nowMillis);
+            node.confirmLeadership(term).join();
+            long nowMillis = expiryState.clock.confirm(term);
+            long startNanos = nanoClock.getAsLong();
+            boolean moreSessions = expireSessions(term, nowMillis);
             boolean moreKeys = expireKeys(nowMillis);
-            if (nowMillis - deadlines.storedMillis() >= TICK_MILLIS && deadlines.keys.isAny()) {
+            if (nowMillis - expiryState.storedMillis() >= TICK_MILLIS && expiryState.keys.hasDeadlines()) {
                 node.submit(Command.Expire.TICK).join();
             }
             lastFailure = "";
             return moreSessions || moreKeys
-                    ? Math.min(LOOK_NANOS, REST_FACTOR * (nanoClock.getAsLong() - begun))
-                    : LOOK_NANOS;
+                    ? Math.min(CHECK_INTERVAL_NANOS, PAUSE_FACTOR * (nanoClock.getAsLong() - startNanos))
+                    : CHECK_INTERVAL_NANOS;
         } catch (RuntimeException failure) {
-            failed(failure instanceof CompletionException ? failure.getCause() : failure);
-            return LOOK_NANOS;
+            logFailure(failure instanceof CompletionException ? failure.getCause() : failure);
+            return CHECK_INTERVAL_NANOS;
         }
     }
 
     /** @return whether more may be due */
-    private boolean endSessions(long term, long nowMillis) {
-        List<CompletableFuture<Boolean>> ends = deadlines.sessions.due(term, nowMillis, SESSIONS_AT_ONCE).stream()
-                .map(id -> end(id, term))
+    private boolean expireSessions(long term, long nowMillis) {
+        List<CompletableFuture<Boolean>> ends = expiryState.sessions.due(term, nowMillis, SESSION_BATCH_SIZE).stream()
+                .map(id -> expireSession(id, term))
                 .toList();
-        boolean more = ends.size() == SESSIONS_AT_ONCE;
+        boolean more = ends.size() == SESSION_BATCH_SIZE;
         for (CompletableFuture<Boolean> keysLeft : ends) {
             more |= keysLeft.join();
         }
@@ -134,10 +134,10 @@ public final class ExpiryScheduler implements AutoCloseable {
     }
 
     /** Of a session that was found due in this term. @return whether it has keys left */
-    CompletableFuture<Boolean> end(long id, long term) {
+    CompletableFuture<Boolean> expireSession(long id, long term) {
         return node.submit(new Command.EndSession(id, term)).thenApply(result -> {
             if (result instanceof CommandResult.SessionEnded ended) {
-                endedSessions.add(ended.whole() ? 1 : 0);
+                expiredSessions.add(ended.whole() ? 1 : 0);
                 return !ended.whole();
             }
             return false;
@@ -146,18 +146,19 @@ public final class ExpiryScheduler implements AutoCloseable {
 
     /** @return whether more may be due */
     private boolean expireKeys(long nowMillis) {
-        ExpiredKeyBatch due = deadlines.keys.first(nowMillis);
-        backlogMillis = due.lateMillis(nowMillis);
-        if (due.keys().isEmpty()) {
+        ExpiredKeyBatch expiredKeyBatch = expiryState.keys.earliest(nowMillis);
+        backlogMillis = expiredKeyBatch.overdueMillis(nowMillis);
+        if (expiredKeyBatch.keys().isEmpty()) {
             return false;
         }
-        CommandResult result = node.submit(new Command.Expire(due.keys())).join();
+        CommandResult result =
+                node.submit(new Command.Expire(expiredKeyBatch.keys())).join();
         expiredKeys.add(((CommandResult.Expired) result).keys());
-        return due.isFull();
+        return expiredKeyBatch.isFull();
     }
 
     /** An election is no news, and a lasting failure is logged once. */
-    private void failed(Throwable cause) {
+    private void logFailure(Throwable cause) {
         if (cause instanceof ApiException) {
             log.debug("expiry postponed reason=\"{}\"", cause.getMessage());
         } else if (!cause.toString().equals(lastFailure)) {

@@ -19,7 +19,7 @@ public final class ExpiryState implements SystemRecordCache {
     final SessionTable sessions;
     final ExpiredKeyScanner keys;
     private volatile StoredValue storedClock;
-    private volatile Runnable news = () -> {};
+    private volatile Runnable changeListener = () -> {};
 
     public ExpiryState(KeySpaceReader state, LongSupplier nanoClock) {
         clock = new ServiceClock(nanoClock);
@@ -41,30 +41,30 @@ public final class ExpiryState implements SystemRecordCache {
     }
 
     @Override
-    public void applied(Bytes key, StoredValue value) {
+    public void onApplied(Bytes key, StoredValue value) {
         if (key.equals(ClockRecord.KEY)) {
             storedClock = value;
         } else if (SessionRecord.ALL.contains(key)) {
             sessions.applied(SessionRecord.idOf(key), value == null ? null : SessionRecord.decode(value));
-            news.run();
+            changeListener.run();
         } else if (value != null && ExpiredKeyScanner.INDEX.contains(key)) {
             keys.mark(key);
-            news.run();
+            changeListener.run();
         }
     }
 
     /** @param term in which this node leads and has applied all that came before; 0 if it does not lead */
-    public synchronized void follow(LongSupplier term) {
-        long leadsIn = term.getAsLong();
-        if (leadsIn == 0) {
+    public synchronized void updateLeadership(LongSupplier term) {
+        long leaderTerm = term.getAsLong();
+        if (leaderTerm == 0) {
             clock.stop();
-        } else if (leadsIn != clock.term()) {
+        } else if (leaderTerm != clock.term()) {
             // Together, or sessions would be judged by times of another clock.
             synchronized (sessions) {
-                clock.start(leadsIn, storedMillis());
+                clock.start(leaderTerm, storedMillis());
                 sessions.renewAll();
             }
-            news.run();
+            changeListener.run();
         }
     }
 
@@ -87,12 +87,12 @@ public final class ExpiryState implements SystemRecordCache {
     }
 
     /** Whether this node leads, and something may end. */
-    boolean needLooks() {
-        return clock.term() != 0 && (keys.mayBeAny() || sessions.size() > 0);
+    boolean needsExpiryChecks() {
+        return clock.term() != 0 && (keys.mayHaveDeadlines() || sessions.size() > 0);
     }
 
-    /** @param listener hears that {@link #needLooks} may have become true; on the apply thread */
-    void onNews(Runnable listener) {
-        news = listener;
+    /** @param listener hears that {@link #needsExpiryChecks} may have become true; on the apply thread */
+    void onChange(Runnable listener) {
+        changeListener = listener;
     }
 }

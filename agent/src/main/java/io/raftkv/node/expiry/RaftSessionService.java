@@ -33,9 +33,9 @@ import java.util.function.Supplier;
  */
 public final class RaftSessionService implements SessionService {
     /** Every node keeps all of them in memory. */
-    static final int SESSIONS_MAX = 100_000;
+    static final int MAX_SESSIONS = 100_000;
 
-    private final ExpiryState deadlines;
+    private final ExpiryState expiryState;
     private final LeaderOperations node;
     private final ExpiryScheduler expiry;
     private final KeySpaceReader state;
@@ -46,12 +46,12 @@ public final class RaftSessionService implements SessionService {
 
     /** @param readers for what may wait for the disk, or takes long */
     public RaftSessionService(
-            ExpiryState deadlines,
+            ExpiryState expiryState,
             LeaderOperations node,
             ExpiryScheduler expiry,
             KeySpaceReader state,
             Executor readers) {
-        this.deadlines = deadlines;
+        this.expiryState = expiryState;
         this.node = node;
         this.expiry = expiry;
         this.state = state;
@@ -62,80 +62,87 @@ public final class RaftSessionService implements SessionService {
     public CompletableFuture<ActiveSession> open(Caller caller, Duration ttl, String name, RequestTrace trace) {
         String by = owner(caller);
         Command open = new Command.OpenSession(ttl.toMillis(), Bytes.utf8(name), Bytes.utf8(by));
-        return unless(node.refusal().or(node::shortage).or(this::crowded), () -> raiseFormats(caller, trace))
+        return unlessRejected(
+                        node.rejection().or(node::diskSpaceError).or(this::checkSessionLimit),
+                        () -> upgradeFormats(caller, trace))
                 .thenCompose(raised -> node.submit(open))
                 .thenApply(result -> new ActiveSession(
                         ((CommandResult.SessionOpened) result).id(), name, by, ttl.toMillis(), ttl.toMillis()));
     }
 
-    private Optional<ApiException> crowded() {
-        return deadlines.sessions.size() < SESSIONS_MAX
+    private Optional<ApiException> checkSessionLimit() {
+        return expiryState.sessions.size() < MAX_SESSIONS
                 ? Optional.empty()
                 : Optional.of(new ApiException(
                         ErrorCode.OVERLOADED,
-                        "the limit of " + SESSIONS_MAX
+                        "the limit of " + MAX_SESSIONS
                                 + " sessions has been reached: attach several keys to one session, or give them a"
                                 + " TTL"));
     }
 
     @Override
     public CompletableFuture<ActiveSession> renew(Caller caller, long id) {
-        return confirmed().thenCompose(term -> {
+        return confirmLeadership().thenCompose(term -> {
             Optional<ActiveSession> session = find(caller, Role.WRITE, id);
             if (session.isEmpty()) {
                 lost.increment();
                 throw SessionService.lost(id);
             }
-            if (deadlines.sessions.renew(id, term)) {
+            if (expiryState.sessions.renew(id, term)) {
                 renewed.increment();
                 return CompletableFuture.completedFuture(session.get());
             }
             // Its end may be in the log already, or may never get there. The client is told what becomes of it.
-            return expiry.end(id, term).thenCompose(ended -> renew(caller, id));
+            return expiry.expireSession(id, term).thenCompose(ended -> renew(caller, id));
         });
     }
 
     @Override
     public CompletableFuture<?> close(Caller caller, long id) {
-        return confirmed().thenCompose(term -> {
-            if (require(caller, Role.WRITE, id).by().isEmpty() && !caller.has(Role.WRITE)) {
+        return confirmLeadership().thenCompose(term -> {
+            if (require(caller, Role.WRITE, id).by().isEmpty() && !caller.hasRole(Role.WRITE)) {
                 throw new ApiException(
                         ErrorCode.FORBIDDEN,
                         "session " + id + " was opened without credentials, and may have keys that this token may not"
                                 + " write: stop renewing it instead");
             }
-            return endWholly(id).thenRun(closed::increment);
+            return closeFully(id).thenRun(closed::increment);
         });
     }
 
-    private CompletableFuture<Void> endWholly(long id) {
+    private CompletableFuture<Void> closeFully(long id) {
         return node.submit(new Command.EndSession(id, 0))
                 .thenCompose(result -> result instanceof CommandResult.SessionEnded ended && !ended.whole()
-                        ? endWholly(id)
+                        ? closeFully(id)
                         : CompletableFuture.completedFuture(null));
     }
 
     @Override
-    public CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int keysMax) {
-        return confirmed()
+    public CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int maxKeys) {
+        return confirmLeadership()
                 .thenApplyAsync(
                         term -> {
                             ActiveSession session = require(caller, Role.READ, id);
                             List<Bytes> keys = new ArrayList<>();
-                            state.scan(KeyNamespace.SYSTEM, KeyExpiry.with(id).entries(), false, (entry, value) -> {
-                                keys.add(ExpiryKind.SESSION.keyOf(entry));
-                                return keys.size() < keysMax;
-                            });
+                            state.scan(
+                                    KeyNamespace.SYSTEM,
+                                    KeyExpiry.withSession(id).indexRange(),
+                                    false,
+                                    (entry, value) -> {
+                                        keys.add(ExpiryKind.SESSION.keyOf(entry));
+                                        return keys.size() < maxKeys;
+                                    });
                             return new SessionWithKeys(session, keys);
                         },
                         readers);
     }
 
     @Override
-    public CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int most) {
-        return confirmed()
+    public CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int limit) {
+        return confirmLeadership()
                 .thenApplyAsync(
-                        term -> deadlines.sessions.list(after, most, session -> may(caller, Role.READ, session)),
+                        term -> expiryState.sessions.list(
+                                after, limit, session -> canAccess(caller, Role.READ, session)),
                         readers);
     }
 
@@ -148,45 +155,47 @@ public final class RaftSessionService implements SessionService {
                 ids.add(session.id());
             }
         }
-        return unless(node.refusal(), () -> requireAll(caller, ids).thenCompose(known -> raiseFormats(caller, trace)));
+        return unlessRejected(
+                node.rejection(), () -> requireAll(caller, ids).thenCompose(known -> upgradeFormats(caller, trace)));
     }
 
     /** One that is not known here may be one that a new leader has still to apply. */
     private CompletableFuture<Void> requireAll(Caller caller, Set<Long> ids) {
         return ids.stream().allMatch(id -> find(caller, Role.WRITE, id).isPresent())
                 ? CompletableFuture.completedFuture(null)
-                : confirmed().thenRun(() -> ids.forEach(id -> require(caller, Role.WRITE, id)));
+                : confirmLeadership().thenRun(() -> ids.forEach(id -> require(caller, Role.WRITE, id)));
     }
 
     @Override
     public long millisUntil(long deadline) {
-        return Math.max(0, deadline - deadlines.nowMillis());
+        return Math.max(0, deadline - expiryState.nowMillis());
     }
 
     @Override
-    public SessionStats figures() {
+    public SessionStats stats() {
         return new SessionStats(
-                deadlines.sessions.size(),
+                expiryState.sessions.size(),
                 renewed.sum(),
                 lost.sum(),
                 closed.sum(),
-                expiry.endedSessions(),
+                expiry.expiredSessions(),
                 expiry.expiredKeys(),
                 expiry.backlogMillis());
     }
 
-    private CompletableFuture<Void> raiseFormats(Caller caller, RequestTrace trace) {
-        return node.raiseFormats(caller.name()).thenAccept(first -> {
+    private CompletableFuture<Void> upgradeFormats(Caller caller, RequestTrace trace) {
+        return node.upgradeFormats(caller.name()).thenAccept(first -> {
             if (first) {
-                trace.markFormatsRaised();
+                trace.markFormatsUpgraded();
             }
         });
     }
 
     /** @return the term in which this node leads */
-    private CompletableFuture<Long> confirmed() {
-        long term = deadlines.clock.term();
-        return unless(node.refusal(), () -> node.confirm(term).thenApply(led -> term));
+    private CompletableFuture<Long> confirmLeadership() {
+        long term = expiryState.clock.term();
+        return unlessRejected(
+                node.rejection(), () -> node.confirmLeadership(term).thenApply(led -> term));
     }
 
     private ActiveSession require(Caller caller, Role role, long id) {
@@ -194,20 +203,21 @@ public final class RaftSessionService implements SessionService {
     }
 
     private Optional<ActiveSession> find(Caller caller, Role role, long id) {
-        return deadlines.sessions.find(id).filter(session -> may(caller, role, session));
+        return expiryState.sessions.find(id).filter(session -> canAccess(caller, role, session));
     }
 
-    private static boolean may(Caller caller, Role role, ActiveSession session) {
-        return caller.has(role) || session.by().isEmpty() || session.by().equals(owner(caller));
+    private static boolean canAccess(Caller caller, Role role, ActiveSession session) {
+        return caller.hasRole(role) || session.by().isEmpty() || session.by().equals(owner(caller));
     }
 
     private static String owner(Caller caller) {
         return caller.kind() == CallerKind.TOKEN || caller.kind() == CallerKind.JWT ? caller.name() : "";
     }
 
-    private static <T> CompletableFuture<T> unless(
-            Optional<ApiException> refusal, Supplier<CompletableFuture<T>> request) {
-        return refusal.<CompletableFuture<T>>map(CompletableFuture::failedFuture)
+    private static <T> CompletableFuture<T> unlessRejected(
+            Optional<ApiException> rejection, Supplier<CompletableFuture<T>> request) {
+        return rejection
+                .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
                 .orElseGet(request);
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 final class ServiceClock {
     /** No more than this counts between two confirmations, for however long the leader hung. */
-    static final long STEP_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long MAX_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -27,12 +27,12 @@ final class ServiceClock {
     }
 
     /** @param storedMillis where the log has left the clock */
-    synchronized void start(long leadsInTerm, long storedMillis) {
+    synchronized void start(long leaderTerm, long storedMillis) {
         // After a hand-over that failed, readings from before it may still be on their way into the log.
-        long ownNanos = leadsInTerm == term ? nowNanos() : 0;
+        long ownNanos = leaderTerm == term ? nowNanos() : 0;
         valueNanos = Math.max(ownNanos, storedMillis * NANOS_PER_MILLI);
         sinceNanos = nanoClock.getAsLong();
-        term = leadsInTerm;
+        term = leaderTerm;
         running = true;
     }
 
@@ -57,17 +57,17 @@ final class ServiceClock {
      *
      * @return the time up to which deadlines are over now; 0 if the clock has left that term
      */
-    synchronized long confirm(long ledInTerm) {
-        if (term() != ledInTerm) {
+    synchronized long confirm(long confirmedTerm) {
+        if (term() != confirmedTerm) {
             return 0;
         }
         long now = nanoClock.getAsLong();
-        valueNanos += Math.min(now - sinceNanos, STEP_MAX_NANOS);
+        valueNanos += Math.min(now - sinceNanos, MAX_STEP_NANOS);
         sinceNanos = now;
         return valueNanos / NANOS_PER_MILLI;
     }
 
     private long nowNanos() {
-        return valueNanos + (running ? Math.min(nanoClock.getAsLong() - sinceNanos, STEP_MAX_NANOS) : 0);
+        return valueNanos + (running ? Math.min(nanoClock.getAsLong() - sinceNanos, MAX_STEP_NANOS) : 0);
     }
 }

@@ -26,11 +26,11 @@ public interface SessionService {
     /** Completes when it has ended and all its keys are gone. */
     CompletableFuture<?> close(Caller caller, long id);
 
-    /** @param keysMax of its keys, the first in their order */
-    CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int keysMax);
+    /** @param maxKeys of its keys, the first in their order */
+    CompletableFuture<SessionWithKeys> describe(Caller caller, long id, int maxKeys);
 
     /** Those that the caller may see, by their ids. */
-    CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int most);
+    CompletableFuture<List<ActiveSession>> list(Caller caller, long after, int limit);
 
     /** Completes when these mutations, of which some have a lifetime, may be proposed for this caller. */
     CompletableFuture<?> admit(Caller caller, List<Mutation> mutations, RequestTrace trace);
@@ -39,7 +39,7 @@ public interface SessionService {
     long millisUntil(long deadline);
 
     /** What this node has done since it started. */
-    SessionStats figures();
+    SessionStats stats();
 
     static ApiException lost(long id) {
         return new ApiException(

@@ -60,16 +60,16 @@ final class SessionTable {
     }
 
     /** The first that are due, or that have ended and still have keys. From here on they cannot be renewed in this term. */
-    synchronized List<Long> due(long term, long nowMillis, int most) {
+    synchronized List<Long> due(long term, long nowMillis, int limit) {
         List<Long> due = new ArrayList<>();
-        for (Map.Entry<Long, Row> each : rows.entrySet()) {
-            Row row = each.getValue();
+        for (Map.Entry<Long, Row> entry : rows.entrySet()) {
+            Row row = entry.getValue();
             if (row.record.hasEnded()
                     || row.dueInTerm == term
                     || row.renewedMillis + row.record.ttlMillis() <= nowMillis) {
                 row.dueInTerm = term;
-                due.add(each.getKey());
-                if (due.size() == most) {
+                due.add(entry.getKey());
+                if (due.size() == limit) {
                     break;
                 }
             }
@@ -84,12 +84,12 @@ final class SessionTable {
                 .map(row -> session(id, row));
     }
 
-    synchronized List<ActiveSession> list(long after, int most, Predicate<ActiveSession> wanted) {
+    synchronized List<ActiveSession> list(long after, int limit, Predicate<ActiveSession> filter) {
         return rows.tailMap(after, false).entrySet().stream()
-                .filter(each -> !each.getValue().record.hasEnded())
-                .map(each -> session(each.getKey(), each.getValue()))
-                .filter(wanted)
-                .limit(most)
+                .filter(entry -> !entry.getValue().record.hasEnded())
+                .map(entry -> session(entry.getKey(), entry.getValue()))
+                .filter(filter)
+                .limit(limit)
                 .toList();
     }
 
@@ -99,8 +99,12 @@ final class SessionTable {
 
     private ActiveSession session(long id, Row row) {
         long ttl = row.record.ttlMillis();
-        long left = row.renewedMillis + ttl - clock.reading().millis();
+        long remainingMillis = row.renewedMillis + ttl - clock.reading().millis();
         return new ActiveSession(
-                id, row.record.name().toUtf8(), row.record.by().toUtf8(), ttl, Math.max(0, Math.min(ttl, left)));
+                id,
+                row.record.name().toUtf8(),
+                row.record.by().toUtf8(),
+                ttl,
+                Math.max(0, Math.min(ttl, remainingMillis)));
     }
 }

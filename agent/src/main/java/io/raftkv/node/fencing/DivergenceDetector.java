@@ -33,33 +33,36 @@ public final class DivergenceDetector {
     public static final long INTERVAL_ENTRIES = 100_000;
 
     private static final Logger log = LoggerFactory.getLogger(DivergenceDetector.class);
-    private static final int KEPT = 16;
+    private static final int RETAINED_SAMPLES = 16;
 
     private final String selfId;
     private final Supplier<Set<String>> voters;
-    private final Consumer<HealthProblem> outvoted;
-    private final Consumer<Boolean> differs;
-    private final NavigableMap<Long, String> own = new TreeMap<>();
-    private final NavigableMap<Long, Map<String, String>> others = new TreeMap<>();
+    private final Consumer<HealthProblem> onOutvoted;
+    private final Consumer<Boolean> onDivergenceChange;
+    private final NavigableMap<Long, String> localSample = new TreeMap<>();
+    private final NavigableMap<Long, Map<String, String>> peerHashes = new TreeMap<>();
     private final Map<String, String> instances = new HashMap<>();
     private volatile StateHashSample latest;
     private volatile Alarm alarm;
     /** The highest index at which a majority had this node's state. So a difference before that was not its fault. */
-    private long sharedIndex;
+    private long lastMajorityIndex;
 
-    private boolean saidToDiffer;
+    private boolean reportedDivergent;
 
     /**
      * @param voters ids of the present voters
-     * @param outvoted called when a majority has a different state from this node, which must then stop serving
-     * @param differs called when it changes whether this node's state differs from others without a majority on its side
+     * @param onOutvoted called when a majority has a different state from this node, which must then stop serving
+     * @param onDivergenceChange called when it changes whether this node's state differs from others without a majority on its side
      */
     public DivergenceDetector(
-            String selfId, Supplier<Set<String>> voters, Consumer<HealthProblem> outvoted, Consumer<Boolean> differs) {
+            String selfId,
+            Supplier<Set<String>> voters,
+            Consumer<HealthProblem> onOutvoted,
+            Consumer<Boolean> onDivergenceChange) {
         this.selfId = selfId;
         this.voters = voters;
-        this.outvoted = outvoted;
-        this.differs = differs;
+        this.onOutvoted = onOutvoted;
+        this.onDivergenceChange = onDivergenceChange;
     }
 
     private record Alarm(long index, HealthProblem problem) {}
@@ -75,8 +78,8 @@ public final class DivergenceDetector {
      *
      * @param index where the asking member's newest sample is, {@code null} when it has none
      */
-    public synchronized StateHashSample comparable(Long index) {
-        String hash = index == null ? null : own.get(index);
+    public synchronized StateHashSample sampleFor(Long index) {
+        String hash = index == null ? null : localSample.get(index);
         return hash == null ? latest : new StateHashSample(index, hash);
     }
 
@@ -86,65 +89,65 @@ public final class DivergenceDetector {
     }
 
     /** This node's hash at a multiple of the interval; on the apply thread. */
-    public synchronized void own(long index, String hash) {
-        own.put(index, hash);
-        trim(own);
+    public synchronized void localSample(long index, String hash) {
+        localSample.put(index, hash);
+        trim(localSample);
         latest = new StateHashSample(index, hash);
         compare(index);
     }
 
-    public synchronized void heard(PeerHello hello) {
+    public synchronized void onHello(PeerHello hello) {
         if (!Objects.equals(hello.instanceId(), instances.put(hello.nodeId(), hello.instanceId()))) {
-            forget(hello.nodeId());
+            discardHashes(hello.nodeId());
         }
         if (hello.hashIndex() == null || hello.stateHash() == null) {
             return;
         }
-        others.computeIfAbsent(hello.hashIndex(), index -> new HashMap<>()).put(hello.nodeId(), hello.stateHash());
-        trim(others);
+        peerHashes.computeIfAbsent(hello.hashIndex(), index -> new HashMap<>()).put(hello.nodeId(), hello.stateHash());
+        trim(peerHashes);
         compare(hello.hashIndex());
     }
 
     private void compare(long index) {
-        String mine = own.get(index);
-        Map<String, String> theirs = others.get(index);
-        if (mine == null || theirs == null) {
+        String localHash = localSample.get(index);
+        Map<String, String> remoteHashes = peerHashes.get(index);
+        if (localHash == null || remoteHashes == null) {
             return;
         }
         Set<String> voting = voters.get();
         Map<String, Integer> votes = new TreeMap<>();
-        Set<String> heard = new TreeSet<>(theirs.keySet());
-        heard.add(selfId);
-        theirs.forEach((id, hash) -> votes.merge(hash, voting.contains(id) ? 1 : 0, Integer::sum));
-        votes.merge(mine, voting.contains(selfId) ? 1 : 0, Integer::sum);
+        Set<String> onHello = new TreeSet<>(remoteHashes.keySet());
+        onHello.add(selfId);
+        remoteHashes.forEach((id, hash) -> votes.merge(hash, voting.contains(id) ? 1 : 0, Integer::sum));
+        votes.merge(localHash, voting.contains(selfId) ? 1 : 0, Integer::sum);
         int majority = new Quorum(voting.size()).majority();
-        if (votes.get(mine) >= majority) {
-            sharedIndex = Math.max(sharedIndex, index);
+        if (votes.get(localHash) >= majority) {
+            lastMajorityIndex = Math.max(lastMajorityIndex, index);
         }
         if (votes.size() == 1) {
-            agreed(index, heard.containsAll(voting));
+            clearAlarmIfAgreed(index, onHello.containsAll(voting));
         } else {
-            raise(index, mine, theirs);
+            raiseAlarm(index, localHash, remoteHashes);
             if (votes.entrySet().stream()
-                    .anyMatch(vote -> !vote.getKey().equals(mine) && vote.getValue() >= majority)) {
-                outvoted.accept(new HealthProblem(
+                    .anyMatch(vote -> !vote.getKey().equals(localHash) && vote.getValue() >= majority)) {
+                onOutvoted.accept(new HealthProblem(
                         HealthProblem.DIVERGED,
                         selfId + " has different data from the majority at index " + index + ", so it stopped serving",
                         "restart it; it then rebuilds its data from snapshot and log. If it differs again, "
                                 + ReplaceRemedy.of(selfId)));
             }
         }
-        sayWhetherDiffers(alarm != null && alarm.index() > sharedIndex);
+        reportDivergence(alarm != null && alarm.index() > lastMajorityIndex);
     }
 
-    private void raise(long index, String mine, Map<String, String> theirs) {
-        String text = "replicas differ at index " + index + ": " + selfId + "=" + mine + " "
-                + new TreeMap<>(theirs)
+    private void raiseAlarm(long index, String localHash, Map<String, String> remoteHashes) {
+        String text = "replicas differ at index " + index + ": " + selfId + "=" + localHash + " "
+                + new TreeMap<>(remoteHashes)
                         .entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
-        Map<String, String> details = new TreeMap<>(Map.of("index", Long.toString(index), "hash." + selfId, mine));
-        theirs.forEach((id, hash) -> details.put("hash." + id, hash));
+        Map<String, String> details = new TreeMap<>(Map.of("index", Long.toString(index), "hash." + selfId, localHash));
+        remoteHashes.forEach((id, hash) -> details.put("hash." + id, hash));
         if (alarm == null) {
-            log.error("replicas differ index={} own_hash={} hashes={}", index, mine, theirs);
+            log.error("replicas differ index={} own_hash={} hashes={}", index, localHash, remoteHashes);
         }
         if (alarm == null || alarm.index() < index) {
             alarm = new Alarm(
@@ -157,34 +160,34 @@ public final class DivergenceDetector {
         }
     }
 
-    private void agreed(long index, boolean allHeard) {
-        if (alarm != null && allHeard && index > alarm.index()) {
+    private void clearAlarmIfAgreed(long index, boolean allReported) {
+        if (alarm != null && allReported && index > alarm.index()) {
             alarm = null;
             log.warn("replicas agree again index={}", index);
         }
     }
 
-    private void sayWhetherDiffers(boolean now) {
-        if (now != saidToDiffer) {
-            saidToDiffer = now;
-            differs.accept(now);
+    private void reportDivergence(boolean divergent) {
+        if (divergent != reportedDivergent) {
+            reportedDivergent = divergent;
+            onDivergenceChange.accept(divergent);
         }
     }
 
     /** A member with another data directory got its data from the others: what it had before counts no longer. */
-    private void forget(String nodeId) {
-        others.values().forEach(hashes -> hashes.remove(nodeId));
+    private void discardHashes(String nodeId) {
+        peerHashes.values().forEach(hashes -> hashes.remove(nodeId));
         if (alarm != null
-                && others.getOrDefault(alarm.index(), Map.of()).values().stream()
-                        .allMatch(hash -> hash.equals(own.get(alarm.index())))) {
+                && peerHashes.getOrDefault(alarm.index(), Map.of()).values().stream()
+                        .allMatch(hash -> hash.equals(localSample.get(alarm.index())))) {
             alarm = null;
             log.warn("no replica differs any more replaced={}", nodeId);
-            sayWhetherDiffers(false);
+            reportDivergence(false);
         }
     }
 
     private static void trim(NavigableMap<Long, ?> samples) {
-        while (samples.size() > KEPT) {
+        while (samples.size() > RETAINED_SAMPLES) {
             samples.pollFirstEntry();
         }
     }

@@ -21,64 +21,67 @@ import org.slf4j.LoggerFactory;
 /** Introduces this node to every member it knows: once before its engine starts, then every five seconds. */
 public final class HelloSender implements AutoCloseable {
     /** A member that was not heard for longer counts as silent. Long enough for two rounds and a slow answer. */
-    public static final Duration HEARD_WITHIN = Duration.ofSeconds(12);
+    public static final Duration MAX_HELLO_AGE = Duration.ofSeconds(12);
 
     private static final Logger log = LoggerFactory.getLogger(HelloSender.class);
     /** A system property, for tests: most of them wait for members to hear of each other. */
-    private static final String INTERVAL_MILLIS = "raftkv.helloMillis";
+    private static final String INTERVAL_PROPERTY = "raftkv.helloMillis";
 
-    private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_MILLIS, 5_000));
+    private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_PROPERTY, 5_000));
 
     private final PeerClient client;
     private final Supplier<Set<String>> targets;
-    private final Supplier<PeerHello> mine;
-    private final Consumer<PeerHello> answered;
-    private final ScheduledExecutorService thread;
+    private final Supplier<PeerHello> localHello;
+    private final Consumer<PeerHello> responseHandler;
+    private final ScheduledExecutorService scheduler;
 
     /**
      * @param targets base URLs of everybody to introduce this node to
-     * @param answered hears every answer, on any thread
+     * @param responseHandler hears every answer, on any thread
      */
     public HelloSender(
-            PeerClient client, Supplier<Set<String>> targets, Supplier<PeerHello> mine, Consumer<PeerHello> answered) {
+            PeerClient client,
+            Supplier<Set<String>> targets,
+            Supplier<PeerHello> localHello,
+            Consumer<PeerHello> responseHandler) {
         this.client = client;
         this.targets = targets;
-        this.mine = mine;
-        this.answered = answered;
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raftkv-peer-exchange"));
+        this.localHello = localHello;
+        this.responseHandler = responseHandler;
+        this.scheduler = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raftkv-peer-exchange"));
     }
 
     public void start() {
-        thread.scheduleWithFixedDelay(this::round, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(this::sendRound, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
      * One round that waits at most {@code wait} for the answers. So a node that was replaced learns it before it votes.
      */
-    public void onceNow(Duration wait) {
-        List<CompletableFuture<?>> answers = new ArrayList<>();
-        introduceTo(targets.get(), answers);
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+    public void sendAndWait(Duration wait) {
+        List<CompletableFuture<?>> responses = new ArrayList<>();
+        sendTo(targets.get(), responses);
+        CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    private void round() {
+    private void sendRound() {
         try {
-            introduceTo(new LinkedHashSet<>(targets.get()), new ArrayList<>());
+            sendTo(new LinkedHashSet<>(targets.get()), new ArrayList<>());
         } catch (RuntimeException e) {
             log.warn("peer exchange failed, will retry error={}", e.toString());
         }
     }
 
-    private void introduceTo(Collection<String> baseUrls, List<CompletableFuture<?>> answers) {
-        PeerHello hello = mine.get();
+    private void sendTo(Collection<String> baseUrls, List<CompletableFuture<?>> responses) {
+        PeerHello hello = localHello.get();
         for (String baseUrl : baseUrls) {
-            answers.add(client.hello(baseUrl, hello).handle((answer, failure) -> {
+            responses.add(client.hello(baseUrl, hello).handle((response, failure) -> {
                 if (failure != null) {
                     log.debug("cannot reach peer url={} reason={}", baseUrl, failure.toString());
                 } else {
-                    answered.accept(answer);
+                    responseHandler.accept(response);
                 }
                 return null;
             }));
@@ -87,6 +90,6 @@ public final class HelloSender implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -25,36 +25,36 @@ import java.util.function.Supplier;
  */
 public final class HelloVerifier {
     /** Minimum time between two questions to one member, however many hellos arrive in its name. */
-    static final Duration PAUSE = Duration.ofSeconds(1);
+    static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeIdentity self;
-    private final boolean takesPlain;
+    private final boolean acceptsPlaintext;
     private final MemberDirectory directory;
     private final PeerClient client;
-    private final Supplier<PeerHello> mine;
-    private final Consumer<PeerHello> answered;
+    private final Supplier<PeerHello> localHello;
+    private final Consumer<PeerHello> responseHandler;
     private final LongSupplier nanoClock;
     // Keyed by member id, so strangers cannot make it grow.
-    private final Map<String, Long> askedAtNanos = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastRequestNanos = new ConcurrentHashMap<>();
 
     /**
-     * @param takesPlain whether this node itself serves requests without TLS
-     * @param answered hears what the member itself says, on any thread
+     * @param acceptsPlaintext whether this node itself serves requests without TLS
+     * @param responseHandler hears what the member itself says, on any thread
      */
     public HelloVerifier(
             NodeIdentity self,
-            boolean takesPlain,
+            boolean acceptsPlaintext,
             MemberDirectory directory,
             PeerClient client,
-            Supplier<PeerHello> mine,
-            Consumer<PeerHello> answered,
+            Supplier<PeerHello> localHello,
+            Consumer<PeerHello> responseHandler,
             LongSupplier nanoClock) {
         this.self = self;
-        this.takesPlain = takesPlain;
+        this.acceptsPlaintext = acceptsPlaintext;
         this.directory = directory;
         this.client = client;
-        this.mine = mine;
-        this.answered = answered;
+        this.localHello = localHello;
+        this.responseHandler = responseHandler;
         this.nanoClock = nanoClock;
     }
 
@@ -63,7 +63,7 @@ public final class HelloVerifier {
      *
      * @param fromMember whether its sender has the cluster token, which the question will carry
      */
-    public void consider(PeerHello hello, boolean fromMember) {
+    public void verifyIfChanged(PeerHello hello, boolean fromMember) {
         if (hello.nodeId() == null
                 || hello.nodeId().equals(self.nodeId())
                 || PeerHello.STARTING.equals(hello.state())
@@ -71,23 +71,23 @@ public final class HelloVerifier {
             return;
         }
         VersionedRecord<MemberRecord> known = directory.contents().members().get(hello.nodeId());
-        if (known == null || !isNews(known.value(), hello)) {
+        if (known == null || !hasChanged(known.value(), hello)) {
             return;
         }
         Optional<String> url = fromMember
-                ? address(known.value(), hello)
+                ? verificationUrl(known.value(), hello)
                 : Optional.ofNullable(known.value().http());
-        if (url.isEmpty() || !mayAsk(hello.nodeId())) {
+        if (url.isEmpty() || !tryAcquire(hello.nodeId())) {
             return;
         }
-        client.hello(url.get(), mine.get()).whenComplete((answer, failure) -> {
-            if (answer != null && hello.nodeId().equals(answer.nodeId())) {
-                answered.accept(answer);
+        client.hello(url.get(), localHello.get()).whenComplete((response, failure) -> {
+            if (response != null && hello.nodeId().equals(response.nodeId())) {
+                responseHandler.accept(response);
             }
         });
     }
 
-    private boolean isNews(MemberRecord member, PeerHello hello) {
+    private boolean hasChanged(MemberRecord member, PeerHello hello) {
         return hello.epoch() > self.epoch()
                 || hello.bootId() > member.bootId()
                 || !Objects.equals(hello.http(), member.http());
@@ -97,17 +97,17 @@ public final class HelloVerifier {
      * Where to ask. A member may have moved to another port or to TLS, and then says so from there. Another host is
      * believed only if an operator says so, and giving up TLS only by a node that does not insist on it either.
      */
-    private Optional<String> address(MemberRecord member, PeerHello hello) {
+    private Optional<String> verificationUrl(MemberRecord member, PeerHello hello) {
         Optional<String> recorded = Optional.ofNullable(member.http());
         if (hello.http() == null || recorded.filter(hello.http()::equals).isPresent()) {
             return recorded;
         }
-        return hello.http().equals(member.announcedHttp()) || isNeighbour(member, hello.http())
+        return hello.http().equals(member.announcedHttp()) || isAcceptableMove(member, hello.http())
                 ? Optional.of(hello.http())
                 : recorded;
     }
 
-    private boolean isNeighbour(MemberRecord member, String http) {
+    private boolean isAcceptableMove(MemberRecord member, String http) {
         URI claimed;
         try {
             claimed = new URI(http);
@@ -126,16 +126,16 @@ public final class HelloVerifier {
         boolean encrypted = "https".equals(claimed.getScheme());
         boolean plain = "http".equals(claimed.getScheme());
         boolean wasEncrypted = member.http() != null && member.http().startsWith("https:");
-        return sameHost && (encrypted || plain && (takesPlain || !wasEncrypted));
+        return sameHost && (encrypted || plain && (acceptsPlaintext || !wasEncrypted));
     }
 
-    private boolean mayAsk(String nodeId) {
+    private boolean tryAcquire(String nodeId) {
         long now = nanoClock.getAsLong();
-        boolean[] may = new boolean[1];
-        askedAtNanos.compute(nodeId, (id, last) -> {
-            may[0] = last == null || now - last >= PAUSE.toNanos();
-            return may[0] ? (Long) now : last;
+        boolean[] allowed = new boolean[1];
+        lastRequestNanos.compute(nodeId, (id, last) -> {
+            allowed[0] = last == null || now - last >= MIN_INTERVAL.toNanos();
+            return allowed[0] ? (Long) now : last;
         });
-        return may[0];
+        return allowed[0];
     }
 }

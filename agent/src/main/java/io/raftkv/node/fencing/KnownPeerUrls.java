@@ -17,7 +17,7 @@ public record KnownPeerUrls(
     /** Base URLs. */
     public Set<String> urls() {
         Set<String> urls = new LinkedHashSet<>(applied.get());
-        urls.addAll(logged.urlsBehind(state.get().applied().index()));
+        urls.addAll(logged.unappliedUrls(state.get().applied().index()));
         urls.remove(self.http());
         return urls;
     }

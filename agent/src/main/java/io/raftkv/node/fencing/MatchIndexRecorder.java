@@ -28,66 +28,66 @@ import java.util.function.LongSupplier;
  */
 public final class MatchIndexRecorder {
     /** A system property, for tests that count every change of the state. */
-    private static final String INTERVAL_MILLIS = "raftkv.reachMillis";
+    private static final String INTERVAL_PROPERTY = "raftkv.reachMillis";
 
-    private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_MILLIS, 1_000));
+    private static final Duration INTERVAL = Duration.ofMillis(Long.getLong(INTERVAL_PROPERTY, 1_000));
 
     private final NodeIdentity self;
     private final RaftEngine engine;
-    private final Wal log;
+    private final Wal wal;
     private final MemberDirectory directory;
     private final MatchIndexStore record;
     private final MembershipWriter changes;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final LongSupplier revision;
     private final LongSupplier nanoClock;
     private long term;
     private long firstApplied;
-    private long lookedNanos;
+    private long lastCheckNanos;
 
     /**
-     * @param leads whether this node leads and has applied everything of earlier terms
+     * @param isLeader whether this node leads and has applied everything of earlier terms
      * @param revision of the state; grows with every change
      */
     public MatchIndexRecorder(
             NodeIdentity self,
             RaftEngine engine,
-            Wal log,
+            Wal wal,
             MemberDirectory directory,
             MatchIndexStore record,
             MembershipWriter changes,
-            BooleanSupplier leads,
+            BooleanSupplier isLeader,
             LongSupplier revision,
             LongSupplier nanoClock) {
         this.self = self;
         this.engine = engine;
-        this.log = log;
+        this.wal = wal;
         this.directory = directory;
         this.record = record;
         this.changes = changes;
-        this.leads = leads;
+        this.isLeader = isLeader;
         this.revision = revision;
         this.nanoClock = nanoClock;
     }
 
     /** Measures once a second, and writes a record if there is something new. */
-    public void look() {
-        if (!leads.getAsBoolean()) {
+    public void recordIfDue() {
+        if (!isLeader.getAsBoolean()) {
             return;
         }
         EngineStatus status = engine.status();
         if (status.term() != term) {
             term = status.term();
             firstApplied = status.appliedIndex();
-            lookedNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
+            lastCheckNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
         }
-        if (status.membership().voters().size() < 2 || nanoClock.getAsLong() - lookedNanos < INTERVAL.toNanos()) {
+        if (status.membership().voters().size() < 2 || nanoClock.getAsLong() - lastCheckNanos < INTERVAL.toNanos()) {
             return;
         }
-        lookedNanos = nanoClock.getAsLong();
+        lastCheckNanos = nanoClock.getAsLong();
         VersionedRecord<MatchIndexes> last = record.current();
-        MatchIndexes now = measured(status);
-        if (isWorthWriting(last.value(), now, revision.getAsLong() != last.revision())) {
+        MatchIndexes now = measure(status);
+        if (shouldWrite(last.value(), now, revision.getAsLong() != last.revision())) {
             changes.write(List.of(), MatchIndexStore.put(now));
         }
     }
@@ -98,9 +98,10 @@ public final class MatchIndexRecorder {
      *
      * @param written whether anything was written since the last record
      */
-    static boolean isWorthWriting(MatchIndexes last, MatchIndexes now, boolean written) {
+    static boolean shouldWrite(MatchIndexes last, MatchIndexes now, boolean written) {
         return now.members().stream().anyMatch(member -> {
-            long before = last.of(member.address()).map(MemberMatchIndex::index).orElse(0L);
+            long before =
+                    last.find(member.address()).map(MemberMatchIndex::index).orElse(0L);
             return member.index() > before && (written || before < last.committed());
         });
     }
@@ -109,7 +110,7 @@ public final class MatchIndexRecorder {
      * Only what is committed counts, because a member may have to drop the rest again. And only members that have
      * confirmed an entry of this term count: that entry is on their disk, and so is everything before it.
      */
-    private MatchIndexes measured(EngineStatus status) {
+    private MatchIndexes measure(EngineStatus status) {
         long committed = status.commitIndex();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         List<MemberMatchIndex> members = new ArrayList<>();
@@ -118,15 +119,15 @@ public final class MatchIndexRecorder {
             MemberRecord member = known.value();
             boolean isSelf = member.nodeId().equals(self.nodeId());
             PeerProgress peer = progress.get(PeerAddress.parse(member.address()));
-            long onDisk = isSelf ? log.lastIndex() : peer == null ? 0 : peer.matchIndex();
+            long onDisk = isSelf ? wal.lastIndex() : peer == null ? 0 : peer.matchIndex();
             if (member.instanceId() != null && onDisk > firstApplied) {
                 members.add(new MemberMatchIndex(
                         member.address(), member.http(), member.instanceId(), Math.min(onDisk, committed)));
             } else {
                 record.current()
                         .value()
-                        .of(member.address())
-                        .or(() -> onlyNamed(member))
+                        .find(member.address())
+                        .or(() -> placeholderFor(member))
                         .ifPresent(members::add);
             }
         }
@@ -134,7 +135,7 @@ public final class MatchIndexRecorder {
     }
 
     /** A member that has confirmed nothing yet stands in the record all the same, so that those who start can ask it. */
-    private static Optional<MemberMatchIndex> onlyNamed(MemberRecord member) {
+    private static Optional<MemberMatchIndex> placeholderFor(MemberRecord member) {
         return Optional.ofNullable(member.instanceId())
                 .map(instanceId -> new MemberMatchIndex(member.address(), member.http(), instanceId, 0));
     }
@@ -145,13 +146,13 @@ public final class MatchIndexRecorder {
      * @param committed up to which index entries were committed then
      */
     public record MatchIndexes(long committed, List<MemberMatchIndex> members) {
-        static final MatchIndexes NOTHING = new MatchIndexes(0, List.of());
+        static final MatchIndexes EMPTY = new MatchIndexes(0, List.of());
 
         public MatchIndexes {
             members = List.copyOf(members);
         }
 
-        Optional<MemberMatchIndex> of(String address) {
+        Optional<MemberMatchIndex> find(String address) {
             return members.stream()
                     .filter(member -> member.address().equals(address))
                     .findFirst();

@@ -30,87 +30,88 @@ import java.util.stream.Stream;
 public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
     private static final Bytes KEY = Bytes.utf8("reach");
     /** More than a second's writes, in which there is a record. */
-    private static final long ENTRIES_SEARCHED_MAX = 50_000;
+    private static final long MAX_SCANNED_ENTRIES = 50_000;
 
-    private static final long BYTES_SEARCHED_MAX = 256L << 20;
+    private static final long MAX_SCANNED_BYTES = 256L << 20;
 
     /** What the log held at the start behind the state of the last snapshot, which is where each start begins. */
-    private volatile MatchIndexes ahead = MatchIndexes.NOTHING;
+    private volatile MatchIndexes fromWal = MatchIndexes.EMPTY;
 
     /** Base URLs in that record, and in the members' records after it. */
-    private volatile Set<String> named = Set.of();
+    private volatile Set<String> urlsFromWal = Set.of();
 
     private volatile long lastIndexAtStart;
 
     public MatchIndexStore() {
-        super(KEY, MatchIndexes.class, MatchIndexes.NOTHING);
+        super(KEY, MatchIndexes.class, MatchIndexes.EMPTY);
     }
 
     /** How far the log of the member at this address has reached at least; 0 when this node does not know. */
-    public long of(PeerAddress address) {
-        return newest().of(address.toString()).map(MemberMatchIndex::index).orElse(0L);
+    public long matchIndexOf(PeerAddress address) {
+        return newest().find(address.toString()).map(MemberMatchIndex::index).orElse(0L);
     }
 
     /** How far the log in the member's present data directory has reached at least; 0 when that is not known. */
-    public long of(MemberRecord member) {
-        return newest().of(member.address())
+    public long matchIndexOf(MemberRecord member) {
+        return newest().find(member.address())
                 .filter(reached -> reached.instanceId().equals(member.instanceId()))
                 .map(MemberMatchIndex::index)
                 .orElse(0L);
     }
 
     /** The same as an answer to the member itself; {@code null} when this node does not know. */
-    public RecordedMatchIndex toldTo(String address) {
+    public RecordedMatchIndex forHello(String address) {
         return address == null
                 ? null
-                : newest().of(address)
+                : newest().find(address)
                         .map(member -> new RecordedMatchIndex(member.instanceId(), member.index()))
                         .orElse(null);
     }
 
     /** Base URLs of all members, as far as this node knows. */
     Set<String> urls() {
-        return Stream.concat(newest().members().stream().map(MemberMatchIndex::http), named.stream())
+        return Stream.concat(newest().members().stream().map(MemberMatchIndex::http), urlsFromWal.stream())
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
     }
 
     /** Base URLs of the members that the log named at the start; none once a state has applied that log. */
-    Set<String> urlsBehind(long appliedIndex) {
-        return appliedIndex < lastIndexAtStart ? named : Set.of();
+    Set<String> unappliedUrls(long appliedIndex) {
+        return appliedIndex < lastIndexAtStart ? urlsFromWal : Set.of();
     }
 
     private MatchIndexes newest() {
         MatchIndexes applied = current().value();
-        return ahead.committed() > applied.committed() ? ahead : applied;
+        return fromWal.committed() > applied.committed() ? fromWal : applied;
     }
 
     /**
      * Finds the last record in the log, before anybody says what is committed. It is true even if it is never
      * committed itself.
      */
-    public void search(Wal log, long appliedIndex) throws IOException {
-        long first = Math.max(appliedIndex, log.lastIndex() - ENTRIES_SEARCHED_MAX) + 1;
+    public void scanWal(Wal wal, long appliedIndex) throws IOException {
+        long first = Math.max(appliedIndex, wal.lastIndex() - MAX_SCANNED_ENTRIES) + 1;
         long bytes = 0;
         Set<String> urls = new HashSet<>();
-        for (long index = log.lastIndex(); index >= first && bytes < BYTES_SEARCHED_MAX; index--) {
-            WalEntry entry = log.read(index);
+        for (long index = wal.lastIndex(); index >= first && bytes < MAX_SCANNED_BYTES; index--) {
+            WalEntry entry = wal.read(index);
             bytes += entry.payload().length;
             List<Mutation.Put> puts = entry.type() == WalEntryType.DATA ? systemPuts(entry) : List.of();
             puts.stream()
                     .filter(put -> MemberDirectory.isMemberKey(put.key()))
-                    .forEach(put -> urls.add(decoded(put, MemberRecord.class).http()));
+                    .forEach(
+                            put -> urls.add(decodeValue(put, MemberRecord.class).http()));
             Optional<Mutation.Put> found =
                     puts.stream().filter(put -> put.key().equals(KEY)).findFirst();
             if (found.isPresent()) {
-                ahead = decoded(found.get(), MatchIndexes.class);
-                ahead.members().forEach(member -> urls.add(member.http()));
+                fromWal = decodeValue(found.get(), MatchIndexes.class);
+                fromWal.members().forEach(member -> urls.add(member.http()));
                 break;
             }
         }
         urls.remove(null);
-        named = Set.copyOf(urls);
-        lastIndexAtStart = log.lastIndex();
+        urlsFromWal = Set.copyOf(urls);
+        lastIndexAtStart = wal.lastIndex();
     }
 
     private static List<Mutation.Put> systemPuts(WalEntry entry) {
@@ -122,11 +123,11 @@ public final class MatchIndexStore extends SingleRecordCache<MatchIndexes> {
                 .toList();
     }
 
-    private static <T> T decoded(Mutation.Put put, Class<T> type) {
+    private static <T> T decodeValue(Mutation.Put put, Class<T> type) {
         return SystemRecordCache.decode(new StoredValue(0, put.value()), type).value();
     }
 
-    public static Mutation put(MatchIndexes reached) {
-        return new Mutation.Put(KEY, SystemRecordCache.encode(reached));
+    public static Mutation put(MatchIndexes matchIndexes) {
+        return new Mutation.Put(KEY, SystemRecordCache.encode(matchIndexes));
     }
 }

@@ -45,113 +45,121 @@ public final class NodeFencer {
 
     private final NodeIdentity self;
     private final ServingGate gate;
-    private final BooleanSupplier knowsOwnJoin;
-    private final FenceStore memory;
+    private final BooleanSupplier hasAppliedOwnJoin;
+    private final FenceStore fenceStore;
     private final Consumer<Throwable> fatal;
-    private final Executor aside;
-    private final Set<String> foreigners = ConcurrentHashMap.newKeySet();
+    private final Executor stopExecutor;
+    private final Set<String> foreignNodes = ConcurrentHashMap.newKeySet();
     /** Members in a higher epoch that nobody leads, and that epoch. */
-    private final Map<String, Long> ahead = new TreeMap<>();
+    private final Map<String, Long> higherEpochMembers = new TreeMap<>();
 
     private volatile RaftEngine engine;
-    private volatile boolean silenced;
-    private volatile String disowned;
+    private volatile boolean fenced;
+    private volatile String dataDirProblem;
 
     /**
-     * @param engine in place of the real one until {@link #watch}
-     * @param knowsOwnJoin whether the applied state holds the record of this very data directory
+     * @param engine in place of the real one until {@link #attachEngine}
+     * @param hasAppliedOwnJoin whether the applied state holds the record of this very data directory
      */
     public NodeFencer(
             NodeIdentity self,
             RaftEngine engine,
             ServingGate gate,
-            BooleanSupplier knowsOwnJoin,
-            FenceStore memory,
+            BooleanSupplier hasAppliedOwnJoin,
+            FenceStore fenceStore,
             Consumer<Throwable> fatal) {
-        this(self, engine, gate, knowsOwnJoin, memory, fatal, task -> DaemonThreads.start("raftkv-fence", task));
+        this(
+                self,
+                engine,
+                gate,
+                hasAppliedOwnJoin,
+                fenceStore,
+                fatal,
+                task -> DaemonThreads.start("raftkv-fence", task));
     }
 
-    /** @param aside runs the end of the engine: answers to hellos must not wait for it */
+    /** @param stopExecutor runs the end of the engine: answers to hellos must not wait for it */
     public NodeFencer(
             NodeIdentity self,
             RaftEngine engine,
             ServingGate gate,
-            BooleanSupplier knowsOwnJoin,
-            FenceStore memory,
+            BooleanSupplier hasAppliedOwnJoin,
+            FenceStore fenceStore,
             Consumer<Throwable> fatal,
-            Executor aside) {
+            Executor stopExecutor) {
         this.self = self;
         this.engine = engine;
         this.gate = gate;
-        this.knowsOwnJoin = knowsOwnJoin;
-        this.memory = memory;
+        this.hasAppliedOwnJoin = hasAppliedOwnJoin;
+        this.fenceStore = fenceStore;
         this.fatal = fatal;
-        this.aside = aside;
+        this.stopExecutor = stopExecutor;
     }
 
     /** From now on this engine stops when the node is silenced: at once if that came before the engine ran. */
-    public synchronized void watch(RaftEngine started) {
+    public synchronized void attachEngine(RaftEngine started) {
         engine = started;
-        if (silenced) {
+        if (fenced) {
             stopEngine();
         }
     }
 
     /** Whether this node must not take part any more. */
-    public boolean isSilenced() {
-        return silenced;
+    public boolean isFenced() {
+        return fenced;
     }
 
     /** Considers an answer to this node's own hello; safe for any thread. */
-    public synchronized void consider(PeerHello answer) {
-        act(FencingPolicy.judge(self, engine.status(), knowsOwnJoin.getAsBoolean(), answer), answer);
+    public synchronized void onHelloResponse(PeerHello response) {
+        applyVerdict(
+                FencingPolicy.evaluate(self, engine.status(), hasAppliedOwnJoin.getAsBoolean(), response), response);
     }
 
-    private void act(Verdict verdict, PeerHello by) {
+    private void applyVerdict(Verdict verdict, PeerHello peerHello) {
         switch (verdict) {
-            case FINE -> resume(by);
-            case FOREIGN -> warnOnce(by);
-            case AHEAD -> suspend(by);
-            case SUPERSEDED -> supersede(by);
+            case FINE -> resume(peerHello);
+            case FOREIGN -> warnOnce(peerHello);
+            case AHEAD -> suspend(peerHello);
+            case SUPERSEDED -> supersede(peerHello);
             case REMOVED -> {
-                boolean first = shut(NotServingReason.REMOVED, by.nodeId(), removed(self, by.nodeId()));
-                remember(first, FenceReason.REMOVED, by);
+                boolean first = fence(NotServingReason.REMOVED, peerHello.nodeId(), removed(self, peerHello.nodeId()));
+                persistFence(first, FenceReason.REMOVED, peerHello);
             }
-            case OLD_COPY -> disown(by, FenceReason.OLD_COPY);
-            case OTHER_INSTANCE -> disown(by, FenceReason.OTHER_INSTANCE);
+            case OLD_COPY -> rejectDataDir(peerHello, FenceReason.OLD_COPY);
+            case OTHER_INSTANCE -> rejectDataDir(peerHello, FenceReason.OTHER_INSTANCE);
         }
     }
 
     /** Why this data directory must not be used, if members said so. */
-    Optional<String> disowned() {
-        return Optional.ofNullable(disowned);
+    Optional<String> dataDirProblem() {
+        return Optional.ofNullable(dataDirProblem);
     }
 
     /**
      * Remembered, or the next starts would wear the proof out: each raises the boot counter, also of an old copy, until
      * it is above the one that members have seen. A service that is started again by itself gets there in a minute.
      */
-    private void disown(PeerHello by, FenceReason kind) {
-        HealthProblem problem = disowned(self, kind, by.nodeId());
-        disowned = problem.message();
-        boolean first = shut(NotServingReason.DISOWNED, by.nodeId(), problem);
-        remember(first, kind, by);
+    private void rejectDataDir(PeerHello peerHello, FenceReason kind) {
+        HealthProblem problem = dataDirProblem(self, kind, peerHello.nodeId());
+        dataDirProblem = problem.message();
+        boolean first = fence(NotServingReason.DISOWNED, peerHello.nodeId(), problem);
+        persistFence(first, kind, peerHello);
     }
 
     /** Why this data directory must not be used, as an earlier process on it was told. */
-    static HealthProblem disowned(NodeIdentity self, FenceReason kind, String toldBy) {
+    static HealthProblem dataDirProblem(NodeIdentity self, FenceReason kind, String reportedBy) {
         return switch (kind) {
             case OLD_COPY ->
                 new HealthProblem(
                         HealthProblem.OLD_COPY,
-                        self.nodeId() + " runs on an old copy of its data directory: " + toldBy
+                        self.nodeId() + " runs on an old copy of its data directory: " + reportedBy
                                 + " has seen it in a later state. It may be missing votes and entries that it"
                                 + " acknowledged",
                         ReplaceRemedy.of(self.nodeId()));
             case OTHER_INSTANCE ->
                 new HealthProblem(
                         HealthProblem.REPLACED,
-                        "the member " + self.nodeId() + " has another data directory now, according to " + toldBy
+                        "the member " + self.nodeId() + " has another data directory now, according to " + reportedBy
                                 + ": this one, instance " + self.instanceId() + ", was replaced",
                         ReplaceRemedy.of(self.nodeId()));
             case SUPERSEDED, REMOVED ->
@@ -163,35 +171,35 @@ public final class NodeFencer {
      * A majority holds another state: whatever this node answered from its own would be wrong, as a leader above all.
      * Not remembered, because a start builds the state anew.
      */
-    public synchronized void diverged(HealthProblem problem) {
-        shut(NotServingReason.DIVERGED, "state hashes", problem);
+    public synchronized void onDivergence(HealthProblem problem) {
+        fence(NotServingReason.DIVERGED, "state hashes", problem);
     }
 
     /**
      * Its files were deleted, so there is nothing left where it could be remembered. A leader wakes the next one as its
      * engine stops.
      */
-    public synchronized void deleted(HealthProblem problem) {
-        shut(NotServingReason.DELETED, "itself", problem);
+    public synchronized void onDataDirDeleted(HealthProblem problem) {
+        fence(NotServingReason.DELETED, "itself", problem);
     }
 
-    private void suspend(PeerHello by) {
-        Long before = ahead.put(by.nodeId(), by.epoch());
-        if (silenced || before != null && before == by.epoch()) {
+    private void suspend(PeerHello peerHello) {
+        Long before = higherEpochMembers.put(peerHello.nodeId(), peerHello.epoch());
+        if (fenced || before != null && before == peerHello.epoch()) {
             return;
         }
         closeSuspended();
-        rememberAhead();
+        persistSuspension();
         log.warn(
                 "node suspended told_by={} text=\"{}\"",
-                by.nodeId(),
+                peerHello.nodeId(),
                 suspended().text());
     }
 
     /** Takes up what an earlier process on this data directory saw, before anybody is asked again. */
-    public synchronized void recall(List<HigherEpochMember> members) {
-        members.forEach(member -> ahead.put(member.nodeId(), member.epoch()));
-        if (!ahead.isEmpty()) {
+    public synchronized void restoreSuspension(List<HigherEpochMember> members) {
+        members.forEach(member -> higherEpochMembers.put(member.nodeId(), member.epoch()));
+        if (!higherEpochMembers.isEmpty()) {
             closeSuspended();
             log.warn(
                     "node still suspended after restart text=\"{}\"",
@@ -199,9 +207,9 @@ public final class NodeFencer {
         }
     }
 
-    private void resume(PeerHello by) {
-        if (ahead.remove(by.nodeId()) != null) {
-            noLongerAhead("told_by=" + by.nodeId());
+    private void resume(PeerHello peerHello) {
+        if (higherEpochMembers.remove(peerHello.nodeId()) != null) {
+            updateSuspension("told_by=" + peerHello.nodeId());
         }
     }
 
@@ -210,25 +218,26 @@ public final class NodeFencer {
      * who was only configured to be asked while this node had no records yet. Before it has applied its own join, a
      * member that is missing in the records proves nothing.
      */
-    public synchronized void look(MemberRecords records) {
-        if (ahead.isEmpty()) {
+    public synchronized void dropFormerMembers(MemberRecords records) {
+        if (higherEpochMembers.isEmpty()) {
             return;
         }
-        boolean forgets = ahead.keySet().removeAll(records.tombstones().keySet());
-        if (knowsOwnJoin.getAsBoolean()) {
-            forgets |= ahead.keySet().retainAll(records.members().keySet());
+        boolean changed =
+                higherEpochMembers.keySet().removeAll(records.tombstones().keySet());
+        if (hasAppliedOwnJoin.getAsBoolean()) {
+            changed |= higherEpochMembers.keySet().retainAll(records.members().keySet());
         }
-        if (forgets) {
-            noLongerAhead("members=" + records.members().keySet());
+        if (changed) {
+            updateSuspension("members=" + records.members().keySet());
         }
     }
 
     /** Remembered first: a node that serves and dies must not be suspended again by what is over. */
-    private void noLongerAhead(String why) {
-        rememberAhead();
-        if (ahead.isEmpty()) {
+    private void updateSuspension(String cause) {
+        persistSuspension();
+        if (higherEpochMembers.isEmpty()) {
             gate.open(NotServingReason.SUSPENDED);
-            log.info("node no longer suspended {}", why);
+            log.info("node no longer suspended {}", cause);
         } else {
             closeSuspended();
         }
@@ -239,101 +248,104 @@ public final class NodeFencer {
     }
 
     private HealthProblem suspended() {
-        String members = ahead.entrySet().stream()
+        String members = higherEpochMembers.entrySet().stream()
                 .map(entry -> entry.getKey() + " in epoch " + entry.getValue())
                 .collect(Collectors.joining(", "));
-        String ids = String.join(", then ", ahead.keySet());
+        String ids = String.join(", then ", higherEpochMembers.keySet());
         return new HealthProblem(
                 HealthProblem.SUSPENDED,
                 "seen of cluster " + self.clusterId() + ": " + members
                         + ", which had no leader when it was last seen; this node is in epoch " + self.epoch()
                         + " and serves no clients until that is clear",
-                "start the other members of that epoch; or, if " + String.join(", ", ahead.keySet())
+                "start the other members of that epoch; or, if " + String.join(", ", higherEpochMembers.keySet())
                         + " should not be in the cluster, stop it and run raftkvctl remove " + ids);
     }
 
-    private void rememberAhead() {
-        List<HigherEpochMember> members = ahead.entrySet().stream()
+    private void persistSuspension() {
+        List<HigherEpochMember> members = higherEpochMembers.entrySet().stream()
                 .map(entry -> new HigherEpochMember(entry.getKey(), entry.getValue()))
                 .toList();
         try {
-            memory.ahead(members);
+            fenceStore.saveSuspension(members);
         } catch (IOException e) {
             fatal.accept(e);
         }
     }
 
-    private void supersede(PeerHello by) {
-        boolean first = shut(NotServingReason.SUPERSEDED, by.nodeId(), superseded(self, by.epoch(), by.nodeId()));
-        remember(first, FenceReason.SUPERSEDED, by);
+    private void supersede(PeerHello peerHello) {
+        boolean first = fence(
+                NotServingReason.SUPERSEDED,
+                peerHello.nodeId(),
+                superseded(self, peerHello.epoch(), peerHello.nodeId()));
+        persistFence(first, FenceReason.SUPERSEDED, peerHello);
     }
 
     /** Takes up what an earlier process on this data directory was told. */
-    static void closeAgain(NodeIdentity self, FenceRecord fence, ServingGate gate) {
+    static void restoreFence(NodeIdentity self, FenceRecord fence, ServingGate gate) {
         switch (fence.kind()) {
             case SUPERSEDED -> gate.close(NotServingReason.SUPERSEDED, superseded(self, fence.epoch(), fence.toldBy()));
             case REMOVED -> gate.close(NotServingReason.REMOVED, removed(self, fence.toldBy()));
             case OLD_COPY, OTHER_INSTANCE ->
-                gate.close(NotServingReason.DISOWNED, disowned(self, fence.kind(), fence.toldBy()));
+                gate.close(NotServingReason.DISOWNED, dataDirProblem(self, fence.kind(), fence.toldBy()));
         }
     }
 
-    private static HealthProblem superseded(NodeIdentity self, long byEpoch, String toldBy) {
+    private static HealthProblem superseded(NodeIdentity self, long byEpoch, String reportedBy) {
         return new HealthProblem(
                 HealthProblem.SUPERSEDED,
                 "superseded: this node is in epoch " + self.epoch() + " of cluster " + self.clusterId()
-                        + ", which continues in epoch " + byEpoch + " (according to " + toldBy + ")",
+                        + ", which continues in epoch " + byEpoch + " (according to " + reportedBy + ")",
                 ReplaceRemedy.of(self.nodeId()));
     }
 
-    private static HealthProblem removed(NodeIdentity self, String toldBy) {
+    private static HealthProblem removed(NodeIdentity self, String reportedBy) {
         return new HealthProblem(
                 HealthProblem.REMOVED,
-                "removed: " + self.nodeId() + " was removed from the cluster (according to " + toldBy + ")",
+                "removed: " + self.nodeId() + " was removed from the cluster (according to " + reportedBy + ")",
                 "to add it back, " + ReplaceRemedy.of(self.nodeId()));
     }
 
-    private void remember(boolean first, FenceReason kind, PeerHello by) {
+    private void persistFence(boolean first, FenceReason kind, PeerHello peerHello) {
         if (!first) {
             return;
         }
         try {
-            memory.fence(kind, by.epoch(), by.nodeId());
+            fenceStore.saveFence(kind, peerHello.epoch(), peerHello.nodeId());
         } catch (IOException e) {
             fatal.accept(e);
         }
     }
 
     /** @return whether this was news */
-    private boolean shut(NotServingReason reason, String toldBy, HealthProblem problem) {
+    private boolean fence(NotServingReason reason, String reportedBy, HealthProblem problem) {
         if (gate.isClosed(reason)) {
             return false;
         }
         gate.close(reason, problem);
-        log.error("node fenced reason={} told_by={} text=\"{}\"", reason, toldBy, problem.text());
-        silence();
+        log.error("node fenced reason={} told_by={} text=\"{}\"", reason, reportedBy, problem.text());
+        stopParticipating();
         return true;
     }
 
     /** Ends this node's part in its group. The gate stays as it is. */
-    public synchronized void silence() {
-        if (!silenced) {
-            silenced = true;
+    public synchronized void stopParticipating() {
+        if (!fenced) {
+            fenced = true;
             stopEngine();
         }
     }
 
     private void stopEngine() {
-        aside.execute(engine::close);
+        stopExecutor.execute(engine::close);
     }
 
-    private void warnOnce(PeerHello by) {
-        if (foreigners.size() < 100 && foreigners.add(by.nodeId() + by.clusterId())) {
+    private void warnOnce(PeerHello peerHello) {
+        if (foreignNodes.size() < 100 && foreignNodes.add(peerHello.nodeId() + peerHello.clusterId())) {
             log.warn(
                     "agent belongs to another cluster node_id={} address={} its_cluster={} ours={}",
-                    by.nodeId(),
-                    by.address(),
-                    by.clusterId(),
+                    peerHello.nodeId(),
+                    peerHello.address(),
+                    peerHello.clusterId(),
                     self.clusterId());
         }
     }
@@ -360,7 +372,7 @@ public final class NodeFencer {
             OTHER_INSTANCE
         }
 
-        private static Verdict judgeEpoch(NodeIdentity self, PeerHello other) {
+        private static Verdict evaluateEpoch(NodeIdentity self, PeerHello other) {
             if (!self.clusterId().toString().equals(other.clusterId())) {
                 return Verdict.FOREIGN;
             }
@@ -374,31 +386,34 @@ public final class NodeFencer {
          * An answer to our hello, with what the other has recorded of us. Only answers are judged: they come from an
          * address that this node asked because its records name it. A hello that comes by itself proves nothing.
          *
-         * @param knowsOwnJoin whether the state that this node has applied holds the record of this very data directory
+         * @param hasAppliedOwnJoin whether the state that this node has applied holds the record of this very data directory
          */
-        static Verdict judge(NodeIdentity self, EngineStatus own, boolean knowsOwnJoin, PeerHello answer) {
-            Verdict byEpoch = judgeEpoch(self, answer);
-            RecordedPeerState you = answer.you();
-            if (byEpoch != Verdict.FINE || you == null || answer.epoch() < self.epoch()) {
+        static Verdict evaluate(
+                NodeIdentity self, EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {
+            Verdict byEpoch = evaluateEpoch(self, response);
+            RecordedPeerState recorded = response.you();
+            if (byEpoch != Verdict.FINE || recorded == null || response.epoch() < self.epoch()) {
                 return byEpoch;
             }
-            boolean sameInstance = self.instanceId().equals(you.instanceId());
+            boolean sameInstance = self.instanceId().equals(recorded.instanceId());
             // A record can only lag, and boot ids only grow: this one is final whoever says it.
-            if (sameInstance && you.bootId() != null && BootId.showsOldCopy(you.bootId(), self.bootId())) {
+            if (sameInstance
+                    && recorded.bootId() != null
+                    && BootId.indicatesStaleDataDir(recorded.bootId(), self.bootId())) {
                 return Verdict.OLD_COPY;
             }
-            if (you.reached() != null
-                    && self.instanceId().equals(you.reached().instanceId())
-                    && you.reached().index() > own.lastLogIndex()) {
+            if (recorded.reached() != null
+                    && self.instanceId().equals(recorded.reached().instanceId())
+                    && recorded.reached().index() > localStatus.lastLogIndex()) {
                 return Verdict.OLD_COPY;
             }
-            if (!isFinal(own, knowsOwnJoin, answer)) {
+            if (!isAuthoritative(localStatus, hasAppliedOwnJoin, response)) {
                 return Verdict.FINE;
             }
-            if (you.removed()) {
+            if (recorded.removed()) {
                 return Verdict.REMOVED;
             }
-            return you.instanceId() != null && !sameInstance ? Verdict.OTHER_INSTANCE : Verdict.FINE;
+            return recorded.instanceId() != null && !sameInstance ? Verdict.OTHER_INSTANCE : Verdict.FINE;
         }
 
         /**
@@ -411,14 +426,18 @@ public final class NodeFencer {
          * members start at once they all stand there, with the records of before this node's join or replacement. Its
          * log is none before it holds the join: a node that was just let in has an empty one.
          */
-        private static boolean isFinal(EngineStatus own, boolean knowsOwnJoin, PeerHello answer) {
-            if ("Leader".equals(answer.state())) {
-                return own.leader()
+        private static boolean isAuthoritative(
+                EngineStatus localStatus, boolean hasAppliedOwnJoin, PeerHello response) {
+            if ("Leader".equals(response.state())) {
+                return localStatus
+                        .leader()
                         .map(PeerAddress::toString)
-                        .map(answer.address()::equals)
+                        .map(response.address()::equals)
                         .orElse(true);
             }
-            return own.leader().isEmpty() && knowsOwnJoin && answer.appliedIndex() >= own.lastLogIndex();
+            return localStatus.leader().isEmpty()
+                    && hasAppliedOwnJoin
+                    && response.appliedIndex() >= localStatus.lastLogIndex();
         }
     }
 }

@@ -26,24 +26,25 @@ public final class PeerHelloCache {
     /** @param firstNanos when this life of a process was first heard */
     private record Incarnation(long bootId, long firstNanos) {}
 
-    public void heard(PeerHello hello) {
+    public void update(PeerHello hello) {
         byId.compute(
-                hello.nodeId(), (id, last) -> new ReceivedHello(hello, nanoClock.getAsLong(), lifeOf(hello, last)));
+                hello.nodeId(),
+                (id, last) -> new ReceivedHello(hello, nanoClock.getAsLong(), incarnationOf(hello, last)));
     }
 
     /**
      * A node that starts calls before it answers. Anybody can claim that, so it only shortens the node's {@link
      * #uptime}, and only until its next answer.
      */
-    public void calledBy(PeerHello caller) {
+    public void onIncomingHello(PeerHello caller) {
         byId.computeIfPresent(
                 caller.nodeId(),
                 (id, last) -> caller.bootId() > last.hello().bootId()
-                        ? new ReceivedHello(last.hello(), last.atNanos(), lifeOf(caller, last))
+                        ? new ReceivedHello(last.hello(), last.atNanos(), incarnationOf(caller, last))
                         : last);
     }
 
-    private Incarnation lifeOf(PeerHello hello, ReceivedHello last) {
+    private Incarnation incarnationOf(PeerHello hello, ReceivedHello last) {
         return last != null && last.newest().bootId() == hello.bootId()
                 ? last.newest()
                 : new Incarnation(hello.bootId(), nanoClock.getAsLong());
@@ -54,22 +55,22 @@ public final class PeerHelloCache {
      * say it, or has not answered since its start, has run since it was first heard.
      */
     public Duration uptime(String nodeId) {
-        ReceivedHello heard = byId.get(nodeId);
-        if (heard == null) {
+        ReceivedHello update = byId.get(nodeId);
+        if (update == null) {
             return Duration.ZERO;
         }
-        Long said = heard.hello().uptimeMillis();
+        Long reportedMillis = update.hello().uptimeMillis();
         long now = nanoClock.getAsLong();
-        return said == null || heard.isReplaced()
-                ? Duration.ofNanos(now - heard.newest().firstNanos())
-                : Duration.ofMillis(said).plusNanos(now - heard.atNanos());
+        return reportedMillis == null || update.isReplaced()
+                ? Duration.ofNanos(now - update.newest().firstNanos())
+                : Duration.ofMillis(reportedMillis).plusNanos(now - update.atNanos());
     }
 
     /** The last introduction of a node, if it is not older than {@code maxAge}. */
     public Optional<PeerHello> recent(String nodeId, Duration maxAge) {
-        ReceivedHello heard = byId.get(nodeId);
-        return heard == null || nanoClock.getAsLong() - heard.atNanos() > maxAge.toNanos()
+        ReceivedHello update = byId.get(nodeId);
+        return update == null || nanoClock.getAsLong() - update.atNanos() > maxAge.toNanos()
                 ? Optional.empty()
-                : Optional.of(heard.hello());
+                : Optional.of(update.hello());
     }
 }

@@ -11,13 +11,13 @@ import java.util.function.Supplier;
 public final class PeerUrls implements Supplier<Set<String>> {
     private final NodeIdentity self;
     private final MemberDirectory directory;
-    private final MatchIndexStore logged;
+    private final MatchIndexStore matchIndexes;
     private final List<String> joinAddr;
 
-    public PeerUrls(NodeIdentity self, MemberDirectory directory, MatchIndexStore logged, List<String> joinAddr) {
+    public PeerUrls(NodeIdentity self, MemberDirectory directory, MatchIndexStore matchIndexes, List<String> joinAddr) {
         this.self = self;
         this.directory = directory;
-        this.logged = logged;
+        this.matchIndexes = matchIndexes;
         this.joinAddr = joinAddr;
     }
 
@@ -32,7 +32,7 @@ public final class PeerUrls implements Supplier<Set<String>> {
         });
         if (urls.isEmpty()) {
             urls.addAll(joinAddr);
-            urls.addAll(logged.urls());
+            urls.addAll(matchIndexes.urls());
             urls.remove(self.http());
         }
         return urls;
@@ -47,7 +47,7 @@ public final class PeerUrls implements Supplier<Set<String>> {
     public Set<String> beforeStart(Set<String> onDisk) {
         Set<String> urls = get();
         urls.addAll(onDisk);
-        urls.addAll(logged.urls());
+        urls.addAll(matchIndexes.urls());
         urls.remove(self.http());
         return urls;
     }

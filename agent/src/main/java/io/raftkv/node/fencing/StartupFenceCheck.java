@@ -27,38 +27,42 @@ public final class StartupFenceCheck {
     /**
      * Waits at most {@code wait}. Members that do not answer are asked again later, every five seconds.
      *
-     * @param remembered what an earlier process on this directory was told
+     * @param persistedFence what an earlier process on this directory was told
      * @return whether the engine may start; else the gate says why not
      * @throws StartRefusedException if members know, or knew, that this data directory must not be used
      */
-    public boolean mayTakePart(
-            Optional<FenceRecord> remembered, Set<String> baseUrls, Duration wait, NodeFencer fence, ServingGate gate)
+    public boolean mayParticipate(
+            Optional<FenceRecord> persistedFence,
+            Set<String> baseUrls,
+            Duration wait,
+            NodeFencer fence,
+            ServingGate gate)
             throws StartRefusedException {
-        if (remembered.isPresent()) {
-            FenceRecord known = remembered.get();
-            if (known.kind().isDisowned()) {
-                throw refused(
-                        NodeFencer.disowned(self, known.kind(), known.toldBy()).message());
+        if (persistedFence.isPresent()) {
+            FenceRecord known = persistedFence.get();
+            if (known.kind().preventsStartup()) {
+                throw startupError(NodeFencer.dataDirProblem(self, known.kind(), known.toldBy())
+                        .message());
             }
-            NodeFencer.closeAgain(self, known, gate);
+            NodeFencer.restoreFence(self, known, gate);
             return false;
         }
-        try (HelloSender exchange = new HelloSender(client, () -> baseUrls, this::mine, fence::consider)) {
-            exchange.onceNow(wait);
+        try (HelloSender exchange = new HelloSender(client, () -> baseUrls, this::localHello, fence::onHelloResponse)) {
+            exchange.sendAndWait(wait);
         }
-        if (fence.disowned().isPresent()) {
-            throw refused(fence.disowned().get());
+        if (fence.dataDirProblem().isPresent()) {
+            throw startupError(fence.dataDirProblem().get());
         }
-        return !fence.isSilenced();
+        return !fence.isFenced();
     }
 
-    private StartRefusedException refused(String reason) {
+    private StartRefusedException startupError(String reason) {
         return new StartRefusedException(reason, ReplaceRemedy.of(self.nodeId()));
     }
 
     /** Not a member's hello yet: nobody records its boot id before the answers were judged. */
-    public PeerHello mine() {
-        return PeerHello.question(
+    public PeerHello localHello() {
+        return PeerHello.probe(
                 self.description(),
                 self.clusterId().toString(),
                 self.epoch(),

@@ -49,43 +49,43 @@ public final class StoppedEngine implements RaftEngine {
 
     @Override
     public CompletableFuture<ProposalResult> propose(CommandGroup group) {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<Long> readIndex() {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<Void> addNonvoter(PeerAddress peer) {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<Void> addVoter(PeerAddress peer) {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<Void> remove(PeerAddress peer) {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-        return refused();
+        return rejected();
     }
 
     @Override
     public CompletableFuture<SnapshotManifest> snapshot() {
-        return refused();
+        return rejected();
     }
 
     @Override
     public void close() {}
 
-    private static <T> CompletableFuture<T> refused() {
+    private static <T> CompletableFuture<T> rejected() {
         return CompletableFuture.failedFuture(new ProposalRejectedException(
                 ProposalRejectionReason.STOPPED, "this node's Raft engine is not running"));
     }

@@ -41,7 +41,7 @@ public final class ClusterView {
     private final RaftEngine engine;
     private final MemberDirectory directory;
     private final PeerHelloCache peers;
-    private final MatchIndexStore reach;
+    private final MatchIndexStore matchIndexes;
     private final Duration contactWindow;
 
     /** @param contactWindow a member that has not answered for longer than this counts as down */
@@ -50,13 +50,13 @@ public final class ClusterView {
             RaftEngine engine,
             MemberDirectory directory,
             PeerHelloCache peers,
-            MatchIndexStore reach,
+            MatchIndexStore matchIndexes,
             Duration contactWindow) {
         this.self = self;
         this.engine = engine;
         this.directory = directory;
         this.peers = peers;
-        this.reach = reach;
+        this.matchIndexes = matchIndexes;
         this.contactWindow = contactWindow;
     }
 
@@ -99,29 +99,31 @@ public final class ClusterView {
                 .flatMap(List::stream)
                 .filter(peer -> !peer.equals(self.address()))
                 .map(peer -> {
-                    PeerTraffic exchanged = traffic.getOrDefault(peer, PeerTraffic.NONE);
-                    Optional<PeerProgress> known = Optional.ofNullable(progress.get(peer));
+                    PeerTraffic peerTraffic = traffic.getOrDefault(peer, PeerTraffic.NONE);
+                    Optional<PeerProgress> peerProgress = Optional.ofNullable(progress.get(peer));
                     return new PeerStats(
                             idOf(peer),
-                            known.map(at -> at.matchIndex() > 0 ? at.matchIndex() : lastReached(peer))
+                            peerProgress
+                                    .map(at -> at.matchIndex() > 0 ? at.matchIndex() : lastMatchIndex(peer))
                                     .filter(onDisk -> onDisk > 0)
                                     .map(onDisk -> Math.max(0, status.lastLogIndex() - onDisk))
                                     .orElse(null),
-                            known.map(PeerProgress::lastContactMillis)
+                            peerProgress
+                                    .map(PeerProgress::lastContactMillis)
                                     .filter(millis -> millis >= 0)
                                     .orElse(null),
-                            exchanged.sentBytes(),
-                            exchanged.receivedBytes(),
-                            exchanged.failures(),
-                            exchanged.heartbeats(),
-                            exchanged.heartbeatNanos());
+                            peerTraffic.sentBytes(),
+                            peerTraffic.receivedBytes(),
+                            peerTraffic.failures(),
+                            peerTraffic.heartbeats(),
+                            peerTraffic.heartbeatNanos());
                 })
                 .toList();
     }
 
     /** For a member that takes no entries now, because it cannot be reached or waits for a snapshot. */
-    private long lastReached(PeerAddress peer) {
-        return record(peer).map(reach::of).orElse(0L);
+    private long lastMatchIndex(PeerAddress peer) {
+        return record(peer).map(matchIndexes::matchIndexOf).orElse(0L);
     }
 
     /** The node id behind a Raft address; the address's host where no record is known. */
@@ -137,7 +139,7 @@ public final class ClusterView {
     }
 
     /** Whether this node is to get a vote that it does not have yet. A read replica is not. */
-    public boolean awaitsVote() {
+    public boolean awaitsPromotion() {
         return !engine.status().membership().voters().contains(self.address())
                 && record(self.address())
                         .filter(own -> own.intent() == MemberIntent.NONVOTER)
@@ -146,20 +148,20 @@ public final class ClusterView {
 
     /** Whether a node recently said that it is drained. */
     boolean isDrained(PeerAddress peer) {
-        return heard(peer).map(PeerHello::drained).orElse(false);
+        return recentHello(peer).map(PeerHello::drained).orElse(false);
     }
 
     /** Whether a node recently said that it cannot keep what clients write. */
-    boolean lacksRoom(PeerAddress peer) {
-        return heard(peer)
+    boolean isLowOnDisk(PeerAddress peer) {
+        return recentHello(peer)
                 .map(PeerHello::storage)
-                .filter(storage -> !storage.hasRoom())
+                .filter(storage -> !storage.hasSpace())
                 .isPresent();
     }
 
     /** Returns whether a member recently reported a stalled disk. It may still respond to heartbeats. */
     public boolean isStalled(PeerAddress peer) {
-        return heard(peer)
+        return recentHello(peer)
                 .map(PeerHello::storage)
                 .filter(PeerStorageStatus::stalled)
                 .isPresent();
@@ -168,7 +170,7 @@ public final class ClusterView {
     /** Returns whether another member recently reported that it is compacting its data. */
     boolean isAnyPeerCompacting() {
         return engine.progress().keySet().stream()
-                .flatMap(peer -> heard(peer).map(PeerHello::storage).stream())
+                .flatMap(peer -> recentHello(peer).map(PeerHello::storage).stream())
                 .anyMatch(PeerStorageStatus::compacting);
     }
 
@@ -178,12 +180,12 @@ public final class ClusterView {
     }
 
     /** What a node recently said of itself. */
-    Optional<PeerHello> heard(PeerAddress peer) {
-        return peers.recent(idOf(peer), HelloSender.HEARD_WITHIN);
+    Optional<PeerHello> recentHello(PeerAddress peer) {
+        return peers.recent(idOf(peer), HelloSender.MAX_HELLO_AGE);
     }
 
     /** Ids of the members that may still need the log of this node: they are silent, or have not caught up. */
-    public List<String> behind() {
+    public List<String> laggingMembers() {
         EngineStatus status = engine.status();
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return Stream.of(status.membership().voters(), status.membership().nonvoters())
@@ -204,7 +206,7 @@ public final class ClusterView {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return engine.status().membership().voters().stream()
                 .map(peer -> new VoterLiveness(
-                        idOf(peer), alive(peer, progress) && !isStalled(peer), lastContact(peer, progress)))
+                        idOf(peer), isAlive(peer, progress) && !isStalled(peer), lastContact(peer, progress)))
                 .toList();
     }
 
@@ -212,12 +214,12 @@ public final class ClusterView {
      * How many voters may still fail. The leader counts those that answer it; elsewhere nobody knows who does, and all
      * of them count.
      */
-    public int tolerates() {
+    public int failureTolerance() {
         List<VoterLiveness> voters = voters();
         Quorum quorum = new Quorum(voters.size());
         return engine.status().role() == EngineRole.LEADER
-                ? Math.max(0, quorum.spare(QuorumGuard.answering(voters)))
-                : quorum.tolerates();
+                ? Math.max(0, quorum.spare(QuorumGuard.responsiveCount(voters)))
+                : quorum.faultTolerance();
     }
 
     static boolean contains(EngineStatus status, PeerAddress peer) {
@@ -239,18 +241,20 @@ public final class ClusterView {
             PeerAddress peer, String suffrage, EngineStatus status, Map<PeerAddress, PeerProgress> progress) {
         Optional<MemberRecord> record = record(peer);
         boolean isSelf = peer.equals(self.address());
-        PeerProgress known = progress.get(peer);
-        Long match = isSelf ? Long.valueOf(status.lastLogIndex()) : known == null ? null : (Long) known.matchIndex();
-        boolean leads = status.role() == EngineRole.LEADER;
+        PeerProgress peerProgress = progress.get(peer);
+        Long match = isSelf
+                ? Long.valueOf(status.lastLogIndex())
+                : peerProgress == null ? null : (Long) peerProgress.matchIndex();
+        boolean isLeader = status.role() == EngineRole.LEADER;
         return new NodeView(
                 idOf(peer),
                 peer.toString(),
                 suffrage,
-                record.map(MemberRecord::shownHttp).orElse(isSelf ? self.http() : null),
+                record.map(MemberRecord::displayUrl).orElse(isSelf ? self.http() : null),
                 role(peer, suffrage, status),
                 statusOf(peer, suffrage, record, status, progress),
-                leads ? match : null,
-                leads && match != null ? (Long) Math.max(0, status.lastLogIndex() - match) : null,
+                isLeader ? match : null,
+                isLeader && match != null ? (Long) Math.max(0, status.lastLogIndex() - match) : null,
                 record.map(MemberRecord::version).orElse(isSelf ? self.version() : null));
     }
 
@@ -285,12 +289,13 @@ public final class ClusterView {
             return true;
         }
         if (status.role() == EngineRole.LEADER) {
-            return alive(peer, progress);
+            return isAlive(peer, progress);
         }
-        return status.leader().filter(peer::equals).isPresent() || heard(peer).isPresent();
+        return status.leader().filter(peer::equals).isPresent()
+                || recentHello(peer).isPresent();
     }
 
-    private boolean alive(PeerAddress peer, Map<PeerAddress, PeerProgress> progress) {
+    private boolean isAlive(PeerAddress peer, Map<PeerAddress, PeerProgress> progress) {
         long last = lastContact(peer, progress);
         return last >= 0 && last <= contactWindow.toMillis();
     }
@@ -299,7 +304,7 @@ public final class ClusterView {
         if (peer.equals(self.address())) {
             return 0;
         }
-        PeerProgress known = progress.get(peer);
-        return known == null ? -1 : known.lastContactMillis();
+        PeerProgress peerProgress = progress.get(peer);
+        return peerProgress == null ? -1 : peerProgress.lastContactMillis();
     }
 }

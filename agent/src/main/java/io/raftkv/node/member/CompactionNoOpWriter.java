@@ -11,19 +11,19 @@ public final class CompactionNoOpWriter implements Runnable {
     /** Holds for a key that is never written. The entry changes nothing, and every version can apply it. */
     private static final Condition ALWAYS = new Condition.RevisionIs(Bytes.utf8("no-op"), 0);
 
-    private final BooleanSupplier compactingHere;
+    private final BooleanSupplier compactingLocally;
     private final ClusterView view;
     private final MembershipWriter changes;
 
-    public CompactionNoOpWriter(BooleanSupplier compactingHere, ClusterView view, MembershipWriter changes) {
-        this.compactingHere = compactingHere;
+    public CompactionNoOpWriter(BooleanSupplier compactingLocally, ClusterView view, MembershipWriter changes) {
+        this.compactingLocally = compactingLocally;
         this.view = view;
         this.changes = changes;
     }
 
     @Override
     public void run() {
-        if (changes.leads() && (compactingHere.getAsBoolean() || view.isAnyPeerCompacting())) {
+        if (changes.isLeader() && (compactingLocally.getAsBoolean() || view.isAnyPeerCompacting())) {
             changes.write(List.of(ALWAYS));
         }
     }

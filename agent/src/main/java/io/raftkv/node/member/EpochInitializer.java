@@ -83,7 +83,7 @@ public final class EpochInitializer {
     public List<Command> commands() {
         List<Mutation> mutations = new ArrayList<>(tokenChanges.get());
         directory.contents().members().keySet().forEach(id -> mutations.add(MemberDirectory.delete(id)));
-        directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.lift(id)));
+        directory.contents().tombstones().keySet().forEach(id -> mutations.add(MemberDirectory.deleteTombstone(id)));
         mutations.add(MemberDirectory.put(new MemberRecord(self.description(), MemberIntent.VOTER)));
         if (self.epoch() > 1) {
             mutations.add(LeaseRecord.put(lease.current().value().inNextEpoch()));

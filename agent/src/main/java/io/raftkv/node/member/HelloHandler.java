@@ -35,11 +35,11 @@ public final class HelloHandler {
     private final RaftEngine engine;
     private final MemberDirectory directory;
     private final ServingGate gate;
-    private final DivergenceDetector hashes;
-    private final MatchIndexStore reach;
+    private final DivergenceDetector divergenceDetector;
+    private final MatchIndexStore matchIndexes;
     private final PeerHelloCache peers;
     private final NodeFencer fence;
-    private final MembershipReconciler intents;
+    private final MembershipReconciler reconciler;
     private final Supplier<PeerStorageStatus> storage;
     private final long startedNanos = System.nanoTime();
 
@@ -48,76 +48,76 @@ public final class HelloHandler {
             RaftEngine engine,
             MemberDirectory directory,
             ServingGate gate,
-            DivergenceDetector hashes,
-            MatchIndexStore reach,
+            DivergenceDetector divergenceDetector,
+            MatchIndexStore matchIndexes,
             PeerHelloCache peers,
             NodeFencer fence,
-            MembershipReconciler intents,
+            MembershipReconciler reconciler,
             Supplier<PeerStorageStatus> storage) {
         this.self = self;
         this.engine = engine;
         this.directory = directory;
         this.gate = gate;
-        this.hashes = hashes;
-        this.reach = reach;
+        this.divergenceDetector = divergenceDetector;
+        this.matchIndexes = matchIndexes;
         this.peers = peers;
         this.fence = fence;
-        this.intents = intents;
+        this.reconciler = reconciler;
         this.storage = storage;
     }
 
     /** This node's own hello. */
-    public PeerHello mine() {
-        return hello(null, null, hashes.latest());
+    public PeerHello localHello() {
+        return hello(null, null, divergenceDetector.latest());
     }
 
     /**
      * The answer to another agent: who this node is, and what it has recorded about the other. A member whose state is
      * older than its own join does not say who is a member, because its list would be out of date.
      */
-    public PeerHello answer(PeerHello from) {
+    public PeerHello reply(PeerHello from) {
         if (from.nodeId() == null || from.clusterId() == null) {
-            return hello(null, null, hashes.latest());
+            return hello(null, null, divergenceDetector.latest());
         }
-        peers.calledBy(from);
-        MemberRecords contents = directory.contents();
-        VersionedRecord<MemberRecord> member = contents.members().get(from.nodeId());
-        VersionedRecord<MemberTombstone> tombstone = contents.tombstones().get(from.nodeId());
+        peers.onIncomingHello(from);
+        MemberRecords memberRecords = directory.contents();
+        VersionedRecord<MemberRecord> member = memberRecords.members().get(from.nodeId());
+        VersionedRecord<MemberTombstone> tombstone = memberRecords.tombstones().get(from.nodeId());
         // A leaving member has its vote until the configuration is changed. Told too early, it would stop, and its vote
         // would be missing for that change.
-        boolean knows = member != null;
-        RecordedMatchIndex reached = reach.toldTo(from.address());
+        boolean isMember = member != null;
+        RecordedMatchIndex recordedMatchIndex = matchIndexes.forHello(from.address());
         RecordedPeerState recorded;
         if (member != null) {
             recorded = new RecordedPeerState(
-                    member.value().instanceId(), member.value().bootId(), false, reached);
+                    member.value().instanceId(), member.value().bootId(), false, recordedMatchIndex);
         } else if (tombstone != null) {
-            recorded = new RecordedPeerState(tombstone.value().instanceId(), null, true, reached);
+            recorded = new RecordedPeerState(tombstone.value().instanceId(), null, true, recordedMatchIndex);
         } else {
-            recorded = new RecordedPeerState(null, null, false, reached);
+            recorded = new RecordedPeerState(null, null, false, recordedMatchIndex);
         }
         return hello(
-                directory.records(self) ? knows : null,
-                recordsAreNewest() ? recorded : null,
-                hashes.comparable(from.hashIndex()));
+                directory.hasRecordOf(self) ? isMember : null,
+                recordsAreCurrent() ? recorded : null,
+                divergenceDetector.sampleFor(from.hashIndex()));
     }
 
     /** A leader is believed, so it only speaks after it has applied everything that earlier leaders committed. */
-    private boolean recordsAreNewest() {
-        return engine.status().role() != EngineRole.LEADER || intents.leads();
+    private boolean recordsAreCurrent() {
+        return engine.status().role() != EngineRole.LEADER || reconciler.isLeader();
     }
 
     /** Another agent answered this node's hello. */
-    public void answered(PeerHello answer) {
-        if (answer.nodeId() == null || answer.clusterId() == null) {
+    public void onResponse(PeerHello reply) {
+        if (reply.nodeId() == null || reply.clusterId() == null) {
             return;
         }
-        fence.consider(answer);
-        boolean ofThisGroup = answer.clusterId().equals(self.clusterId().toString()) && answer.epoch() == self.epoch();
-        if (ofThisGroup && !PeerHello.STARTING.equals(answer.state())) {
-            peers.heard(answer);
-            intents.heard(answer);
-            hashes.heard(answer);
+        fence.onHelloResponse(reply);
+        boolean sameGroup = reply.clusterId().equals(self.clusterId().toString()) && reply.epoch() == self.epoch();
+        if (sameGroup && !PeerHello.STARTING.equals(reply.state())) {
+            peers.update(reply);
+            reconciler.queueHello(reply);
+            divergenceDetector.onHello(reply);
         }
     }
 

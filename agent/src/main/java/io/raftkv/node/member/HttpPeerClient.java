@@ -26,11 +26,11 @@ import org.eclipse.jetty.http.HttpMethod;
 
 /** {@link PeerClient} on a Jetty client that the agent shares. */
 public final class HttpPeerClient implements PeerClient {
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
     private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
     /** Client errors that may go away by themselves: no route yet, timeout, too early, too many requests. */
-    private static final Set<Integer> PASSING = Set.of(404, 408, 425, 429);
+    private static final Set<Integer> RETRYABLE_STATUSES = Set.of(404, 408, 425, 429);
 
     private final HttpClient client;
     private final Optional<String> clusterToken;
@@ -44,88 +44,89 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello mine) {
-        return post(calls.toRecorded(baseUrl) + "/cluster/hello", mine, HELLO_TIMEOUT)
-                .thenApply(answer -> answer.status == 200 ? read(answer, PeerHello.class) : refuse(answer));
+    public CompletableFuture<PeerHello> hello(String baseUrl, PeerHello localHello) {
+        return post(calls.resolveRecordedUrl(baseUrl) + "/cluster/hello", localHello, HELLO_TIMEOUT)
+                .thenApply(response -> response.status == 200 ? read(response, PeerHello.class) : fail(response));
     }
 
     @Override
     public CompletableFuture<VersionResponse> version(String baseUrl) {
-        return send(calls.toNamed(baseUrl) + "/version", HELLO_TIMEOUT, request -> {})
-                .thenApply(answer -> answer.status == 200 ? read(answer, VersionResponse.class) : refuse(answer));
+        return send(calls.resolveConfiguredUrl(baseUrl) + "/version", HELLO_TIMEOUT, request -> {})
+                .thenApply(response -> response.status == 200 ? read(response, VersionResponse.class) : fail(response));
     }
 
     @Override
     public CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
-        return post(calls.toNamed(baseUrl) + "/cluster/join", request, JOIN_TIMEOUT)
-                .thenApply(HttpPeerClient::joinAnswer);
+        return post(calls.resolveConfiguredUrl(baseUrl) + "/cluster/join", request, JOIN_TIMEOUT)
+                .thenApply(HttpPeerClient::toJoinResult);
     }
 
-    private static JoinOutcome joinAnswer(RawResponse answer) {
-        if (answer.status == 200) {
-            return new JoinOutcome.Accepted(read(answer, JoinResponse.class));
+    private static JoinOutcome toJoinResult(RawResponse response) {
+        if (response.status == 200) {
+            return new JoinOutcome.Accepted(read(response, JoinResponse.class));
         }
         // An error of the caller stays an error; everything else may go away by itself.
-        if (answer.status >= 400 && answer.status < 500 && !PASSING.contains(answer.status)) {
-            return new JoinOutcome.Refused(answer.status + ": " + errorText(answer));
+        if (response.status >= 400 && response.status < 500 && !RETRYABLE_STATUSES.contains(response.status)) {
+            return new JoinOutcome.Refused(response.status + ": " + errorText(response));
         }
-        return refuse(answer);
+        return fail(response);
     }
 
     private record RawResponse(String url, int status, byte[] content) {}
 
     private CompletableFuture<RawResponse> post(String url, Object body, Duration timeout) {
-        Optional<String> shown = clusterToken.filter(token -> calls.showsSecretsTo(url));
+        Optional<String> bearerToken = clusterToken.filter(token -> calls.sendsCredentialsTo(url));
         return send(
                 url,
                 timeout,
                 request -> request.method(HttpMethod.POST)
                         .body(new BytesRequestContent("application/json", Json.bytes(body)))
-                        .headers(headers ->
-                                shown.ifPresent(token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token))));
+                        .headers(headers -> bearerToken.ifPresent(
+                                token -> headers.put(HttpHeader.AUTHORIZATION, "Bearer " + token))));
     }
 
-    private CompletableFuture<RawResponse> send(String url, Duration timeout, Consumer<Request> filling) {
-        CompletableFuture<RawResponse> answered = new CompletableFuture<>();
+    private CompletableFuture<RawResponse> send(String url, Duration timeout, Consumer<Request> customizer) {
+        CompletableFuture<RawResponse> future = new CompletableFuture<>();
         try {
             Request request = client.newRequest(url).timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            filling.accept(request);
-            request.send(new BufferingResponseListener(ANSWER_BYTES_MAX) {
+            customizer.accept(request);
+            request.send(new BufferingResponseListener(MAX_RESPONSE_BYTES) {
                 @Override
                 public void onComplete(Result result) {
                     if (result.isFailed()) {
-                        answered.completeExceptionally(result.getFailure());
+                        future.completeExceptionally(result.getFailure());
                     } else {
-                        answered.complete(
+                        future.complete(
                                 new RawResponse(url, result.getResponse().getStatus(), getContent()));
                     }
                 }
             });
         } catch (IllegalArgumentException e) {
-            answered.completeExceptionally(e);
+            future.completeExceptionally(e);
         }
-        return answered;
+        return future;
     }
 
-    private static <T> T read(RawResponse answer, Class<T> type) {
+    private static <T> T read(RawResponse response, Class<T> type) {
         try {
-            return Json.mapper().readValue(answer.content, type);
+            return Json.mapper().readValue(response.content, type);
         } catch (IOException e) {
-            throw new IllegalStateException(answer.url + " sent a response that cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    response.url + " sent a response that cannot be read: " + e.getMessage(), e);
         }
     }
 
-    private static <T> T refuse(RawResponse answer) {
-        throw new IllegalStateException(answer.url + " returned " + answer.status + ": " + errorText(answer));
+    private static <T> T fail(RawResponse response) {
+        throw new IllegalStateException(response.url + " returned " + response.status + ": " + errorText(response));
     }
 
     /** A proxy between this node and a member may have sent the answer. */
-    private static String errorText(RawResponse answer) {
+    private static String errorText(RawResponse response) {
         try {
             String error =
-                    Json.mapper().readValue(answer.content, ApiError.class).error();
+                    Json.mapper().readValue(response.content, ApiError.class).error();
             return error == null ? "no reason given" : error;
-        } catch (IOException notOurs) {
+        } catch (IOException unparsable) {
             return "this is not a response from a RaftKV agent";
         }
     }

@@ -20,22 +20,22 @@ import java.util.function.Supplier;
  * @param mine a hello that does not name our cluster, because the answer must not depend on who we are
  */
 public record JoinProbe(PeerClient client, Supplier<PeerHello> mine) implements PeerProbe {
-    private static final int ANSWER_MILLIS_MAX = 2000;
+    private static final int TIMEOUT_MILLIS = 2000;
 
     @Override
-    public Optional<VersionResponse> versionAt(String url) {
-        return answer(client.version(url));
+    public Optional<VersionResponse> fetchVersion(String url) {
+        return awaitResponse(client.version(url));
     }
 
     @Override
-    public Optional<PeerHello> helloAt(String url) {
-        return answer(client.hello(url, mine.get()));
+    public Optional<PeerHello> fetchHello(String url) {
+        return awaitResponse(client.hello(url, mine.get()));
     }
 
-    private static <T> Optional<T> answer(CompletableFuture<T> asked) {
+    private static <T> Optional<T> awaitResponse(CompletableFuture<T> request) {
         try {
-            return Optional.of(asked.get(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException nobodyThere) {
+            return Optional.of(request.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (ExecutionException | TimeoutException unreachable) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -44,11 +44,11 @@ public record JoinProbe(PeerClient client, Supplier<PeerHello> mine) implements 
     }
 
     @Override
-    public boolean listens(PeerAddress address) {
+    public boolean isListening(PeerAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), ANSWER_MILLIS_MAX);
+            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
             return true;
-        } catch (IOException nobodyThere) {
+        } catch (IOException unreachable) {
             return false;
         }
     }

@@ -38,56 +38,56 @@ import org.slf4j.LoggerFactory;
 public final class JoinProcedure {
     private static final Logger log = LoggerFactory.getLogger(JoinProcedure.class);
     private static final int DEFAULT_HTTP_PORT = 8080;
-    private static final int REFUSALS_MAX = 100;
+    private static final int MAX_TRACKED_REJECTIONS = 100;
 
     private final NodeIdentity self;
     private final boolean raftEnabled;
     private final MemberDirectory directory;
     private final MembershipWriter changes;
-    private final PeerProbe others;
-    private final Supplier<Map<String, Integer>> written;
+    private final PeerProbe probe;
+    private final Supplier<Map<String, Integer>> writtenFormats;
     /** What each was told last. */
-    private final Map<String, String> refusals = new ConcurrentHashMap<>();
+    private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     /**
      * @param raftEnabled false for a node that opens no Raft port: no other could ever reach it
-     * @param written the formats of which the cluster writes a later version than the first
+     * @param writtenFormats the formats of which the cluster writes a later version than the first
      */
     public JoinProcedure(
             NodeIdentity self,
             boolean raftEnabled,
             MemberDirectory directory,
             MembershipWriter changes,
-            PeerProbe others,
-            Supplier<Map<String, Integer>> written) {
+            PeerProbe probe,
+            Supplier<Map<String, Integer>> writtenFormats) {
         this.self = self;
         this.raftEnabled = raftEnabled;
         this.directory = directory;
         this.changes = changes;
-        this.others = others;
-        this.written = written;
+        this.probe = probe;
+        this.writtenFormats = writtenFormats;
     }
 
     /** @param fromMember whether its sender has the cluster token */
     public JoinResponse join(JoinRequest request, boolean fromMember) {
         try {
             JoinResponse admitted = admit(request, fromMember);
-            refusals.remove(request.nodeId());
+            lastRejections.remove(request.nodeId());
             return admitted;
         } catch (ApiException e) {
             if (e.code() == ErrorCode.CONFLICT) {
-                refused(request, e.getMessage());
+                logRejection(request, e.getMessage());
             }
             throw e;
         }
     }
 
     /** A node that asks by itself does so every second, and is told the same each time. */
-    private void refused(JoinRequest request, String reason) {
-        if (refusals.size() >= REFUSALS_MAX) {
-            refusals.clear();
+    private void logRejection(JoinRequest request, String reason) {
+        if (lastRejections.size() >= MAX_TRACKED_REJECTIONS) {
+            lastRejections.clear();
         }
-        if (!reason.equals(refusals.put(request.nodeId(), reason))) {
+        if (!reason.equals(lastRejections.put(request.nodeId(), reason))) {
             log.warn(
                     "join request rejected node_id={} address={} reason=\"{}\"",
                     request.nodeId(),
@@ -97,27 +97,28 @@ public final class JoinProcedure {
     }
 
     private JoinResponse admit(JoinRequest request, boolean fromMember) {
-        PeerAddress address = validated(request);
-        refuseOnLoneNode(request);
+        PeerAddress address = validate(request);
+        rejectIfStandalone(request);
         changes.requireLeadership();
-        MemberRecords contents = directory.contents();
-        refuseNamesake(request, contents);
-        refuseContradiction(request, contents);
+        MemberRecords memberRecords = directory.contents();
+        rejectDuplicateNodeId(request, memberRecords);
+        rejectConflicts(request, memberRecords);
         SupportedFormats reads = request.reads() == null ? SupportedFormats.NOT_ANNOUNCED : request.reads();
         if (Boolean.TRUE.equals(request.auto())) { // an operator cannot know, and the node will ask by itself
-            FormatNegotiation.require(written.get(), request.nodeId(), request.version(), reads);
+            FormatNegotiation.requireCompatible(writtenFormats.get(), request.nodeId(), request.version(), reads);
         }
-        String warning = contents.members().containsKey(request.nodeId()) ? null : refuseForeigner(request, address);
+        String warning =
+                memberRecords.members().containsKey(request.nodeId()) ? null : rejectForeignNode(request, address);
 
-        VersionedRecord<MemberRecord> known = contents.members().get(request.nodeId());
-        MemberRecord asked = wanted(request, address, known);
-        MemberRecord wanted = fromMember ? asked : announced(asked, known);
-        if (known == null || !known.value().equals(wanted)) {
-            record(wanted, known, contents.tombstones().containsKey(request.nodeId()));
+        VersionedRecord<MemberRecord> existing = memberRecords.members().get(request.nodeId());
+        MemberRecord requested = desiredRecord(request, address, existing);
+        MemberRecord desiredRecord = fromMember ? requested : withUnverifiedUrl(requested, existing);
+        if (existing == null || !existing.value().equals(desiredRecord)) {
+            writeRecord(desiredRecord, existing, memberRecords.tombstones().containsKey(request.nodeId()));
         }
         EngineStatus status = changes.engine().status();
         boolean member = ClusterView.contains(status, address);
-        if (!member && wanted.intent() != MemberIntent.PROMOTING) {
+        if (!member && desiredRecord.intent() != MemberIntent.PROMOTING) {
             log.info("member joining node_id={} address={} as=nonvoter", request.nodeId(), address);
             changes.await("adding " + request.nodeId(), changes.engine().addNonvoter(address));
         }
@@ -130,9 +131,9 @@ public final class JoinProcedure {
      *
      * @return a warning if the cluster of the node is unknown because nobody said where to ask; otherwise {@code null}
      */
-    String refuseForeigner(JoinRequest request, PeerAddress address) {
+    String rejectForeignNode(JoinRequest request, PeerAddress address) {
         if (request.clusterId() != null) {
-            refuseUnlessOurs(request, request.clusterId());
+            requireSameCluster(request, request.clusterId());
             return null;
         }
         if (Boolean.TRUE.equals(request.auto())) {
@@ -140,20 +141,20 @@ public final class JoinProcedure {
         }
         String http = httpOf(request, address);
         Optional<VersionResponse> agent =
-                others.versionAt(http).filter(found -> request.nodeId().equals(found.nodeId()));
+                probe.fetchVersion(http).filter(found -> request.nodeId().equals(found.nodeId()));
         agent.map(VersionResponse::clusterId)
                 .filter(id -> !id.isEmpty())
-                .ifPresent(id -> refuseUnlessOurs(request, id));
+                .ifPresent(id -> requireSameCluster(request, id));
         if (agent.isPresent() || request.http() != null) {
             return null;
         }
-        refuseUnnamedMember(request.nodeId(), address, http);
-        return unseen(request.nodeId(), http);
+        rejectIfRaftPortOpen(request.nodeId(), address, http);
+        return unreachableWarning(request.nodeId(), http);
     }
 
     /** A node that waits to join has no open Raft port yet. One that has belongs to a cluster already. */
-    private void refuseUnnamedMember(String nodeId, PeerAddress address, String http) {
-        if (others.listens(address)) {
+    private void rejectIfRaftPortOpen(String nodeId, PeerAddress address, String http) {
+        if (probe.isListening(address)) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     nodeId + " seems to be a member of another cluster: its Raft port " + address
@@ -163,7 +164,7 @@ public final class JoinProcedure {
         }
     }
 
-    private void refuseUnlessOurs(JoinRequest request, String theirs) {
+    private void requireSameCluster(JoinRequest request, String theirs) {
         String ours = self.clusterId().toString();
         if (!theirs.equals(ours)) {
             throw new ApiException(
@@ -175,14 +176,14 @@ public final class JoinProcedure {
         }
     }
 
-    private static String unseen(String nodeId, String http) {
+    private static String unreachableWarning(String nodeId, String http) {
         return "the request has no \"http\", and " + nodeId + " does not respond at " + http
                 + ". That is normal while it waits to join. But if it runs in another cluster, it can never join"
                 + " this one. In that case, remove it from this cluster, stop it, move its data directory away,"
                 + " and start it again to join as a new member";
     }
 
-    private static PeerAddress validated(JoinRequest request) {
+    private static PeerAddress validate(JoinRequest request) {
         if (request.nodeId() == null || request.nodeId().isBlank()) {
             throw new ApiException(ErrorCode.BAD_REQUEST, "node_id is missing");
         }
@@ -210,7 +211,7 @@ public final class JoinProcedure {
         }
     }
 
-    private void refuseOnLoneNode(JoinRequest request) {
+    private void rejectIfStandalone(JoinRequest request) {
         if (!raftEnabled && !request.nodeId().equals(self.nodeId())) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
@@ -221,40 +222,41 @@ public final class JoinProcedure {
     }
 
     /** The member itself answers, with its own data: then a copy of its configuration runs somewhere else. */
-    void refuseNamesake(JoinRequest request, MemberRecords contents) {
-        VersionedRecord<MemberRecord> known = contents.members().get(request.nodeId());
-        String recorded = known == null ? null : known.value().instanceId();
+    void rejectDuplicateNodeId(JoinRequest request, MemberRecords memberRecords) {
+        VersionedRecord<MemberRecord> existing = memberRecords.members().get(request.nodeId());
+        String recorded = existing == null ? null : existing.value().instanceId();
         if (recorded == null
                 || request.instanceId() == null
                 || recorded.equals(request.instanceId())
-                || known.value().http() == null) {
+                || existing.value().http() == null) {
             return;
         }
-        boolean lives = others.helloAt(known.value().http())
-                .filter(answer -> recorded.equals(answer.instanceId()))
+        boolean running = probe.fetchHello(existing.value().http())
+                .filter(response -> recorded.equals(response.instanceId()))
                 .isPresent();
-        if (lives) {
+        if (running) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     request.nodeId() + " is already a running member at "
-                            + known.value().http()
+                            + existing.value().http()
                             + ", and another node is trying to join with the same ID. If that node's configuration"
                             + " was copied, set raft.node_id, raft.raft_addr and raft.advertise_addr to unique"
                             + " values, then start it again");
         }
     }
 
-    private static void refuseContradiction(JoinRequest request, MemberRecords contents) {
+    private static void rejectConflicts(JoinRequest request, MemberRecords memberRecords) {
         String id = request.nodeId();
         boolean auto = Boolean.TRUE.equals(request.auto());
-        if (auto && contents.tombstones().containsKey(id)) {
+        if (auto && memberRecords.tombstones().containsKey(id)) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     id + " was removed from this cluster and cannot rejoin automatically. To add it back,"
                             + " run: raftkvctl join " + id + " " + request.addr()
                             + ", or POST /cluster/join without \"auto\"");
         }
-        contents.byAddress(request.addr())
+        memberRecords
+                .byAddress(request.addr())
                 .map(VersionedRecord::value)
                 .filter(other -> !other.nodeId().equals(id))
                 .ifPresent(other -> {
@@ -263,11 +265,11 @@ public final class JoinProcedure {
                             request.addr() + " is already the address of member " + other.nodeId() + ": give " + id
                                     + " another address, or remove " + other.nodeId() + " first");
                 });
-        VersionedRecord<MemberRecord> known = contents.members().get(id);
-        if (known == null) {
+        VersionedRecord<MemberRecord> existing = memberRecords.members().get(id);
+        if (existing == null) {
             return;
         }
-        MemberRecord member = known.value();
+        MemberRecord member = existing.value();
         if (!member.address().equals(request.addr())) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
@@ -289,63 +291,69 @@ public final class JoinProcedure {
         }
     }
 
-    private MemberRecord wanted(JoinRequest request, PeerAddress address, VersionedRecord<MemberRecord> known) {
+    private MemberRecord desiredRecord(
+            JoinRequest request, PeerAddress address, VersionedRecord<MemberRecord> existing) {
         boolean nonvoter = Boolean.TRUE.equals(request.nonvoter());
-        if (known == null) {
+        if (existing == null) {
             return new MemberRecord(
                     new NodeDescription(
                             request.nodeId(),
                             address.toString(),
                             httpOf(request, address),
                             request.instanceId(),
-                            bootOf(request),
+                            parseBootId(request),
                             request.version(),
                             request.reads()),
                     nonvoter ? MemberIntent.NONVOTER : MemberIntent.VOTER);
         }
-        NodeDescription member = known.value().node();
+        NodeDescription member = existing.value().node();
         return new MemberRecord(
                 new NodeDescription(
                         member.nodeId(),
                         member.address(),
                         request.http() != null ? request.http() : member.http(),
                         request.instanceId() != null ? request.instanceId() : member.instanceId(),
-                        Math.max(member.bootId(), bootOf(request)),
+                        Math.max(member.bootId(), parseBootId(request)),
                         request.version() != null ? request.version() : member.version(),
                         request.version() != null ? request.reads() : member.reads()),
-                known.value().intent());
+                existing.value().intent());
     }
 
     /** Members would send their token to any URL in a record, so that of an operator waits for the node's own word. */
-    private static MemberRecord announced(MemberRecord asked, VersionedRecord<MemberRecord> known) {
-        String proven = known == null ? null : known.value().http();
-        if (Objects.equals(asked.http(), proven)) {
+    private static MemberRecord withUnverifiedUrl(MemberRecord requested, VersionedRecord<MemberRecord> existing) {
+        String verifiedUrl = existing == null ? null : existing.value().http();
+        if (Objects.equals(requested.http(), verifiedUrl)) {
             return new MemberRecord(
-                    asked.node(), asked.intent(), proven == null ? known.value().announcedHttp() : null);
+                    requested.node(),
+                    requested.intent(),
+                    verifiedUrl == null ? existing.value().announcedHttp() : null);
         }
-        NodeDescription node = asked.node();
+        NodeDescription node = requested.node();
         return new MemberRecord(
                 new NodeDescription(
                         node.nodeId(),
                         node.address(),
-                        proven,
+                        verifiedUrl,
                         node.instanceId(),
                         node.bootId(),
                         node.version(),
                         node.reads()),
-                asked.intent(),
-                asked.http());
+                requested.intent(),
+                requested.http());
     }
 
-    private void record(MemberRecord wanted, VersionedRecord<MemberRecord> known, boolean buried) {
+    private void writeRecord(MemberRecord desiredRecord, VersionedRecord<MemberRecord> existing, boolean hasTombstone) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(new Condition.RevisionIs(
-                MemberDirectory.memberKey(wanted.nodeId()), known == null ? 0 : known.revision()));
-        if (buried) {
-            log.info("tombstone removed by an operator's join node_id={}", wanted.nodeId());
-            changes.write(conditions, MemberDirectory.put(wanted), MemberDirectory.lift(wanted.nodeId()));
+                MemberDirectory.memberKey(desiredRecord.nodeId()), existing == null ? 0 : existing.revision()));
+        if (hasTombstone) {
+            log.info("tombstone removed by an operator's join node_id={}", desiredRecord.nodeId());
+            changes.write(
+                    conditions,
+                    MemberDirectory.put(desiredRecord),
+                    MemberDirectory.deleteTombstone(desiredRecord.nodeId()));
         } else {
-            changes.write(conditions, MemberDirectory.put(wanted));
+            changes.write(conditions, MemberDirectory.put(desiredRecord));
         }
     }
 
@@ -354,7 +362,7 @@ public final class JoinProcedure {
         return request.http() != null ? request.http() : scheme + "://" + address.host() + ":" + DEFAULT_HTTP_PORT;
     }
 
-    private static long bootOf(JoinRequest request) {
+    private static long parseBootId(JoinRequest request) {
         if (request.bootId() == null) {
             return 0;
         }

@@ -36,16 +36,20 @@ public final class LeadershipTransfer {
 
     private final RaftEngine engine;
     private final ClusterView view;
-    private final LeaderTracker leadership;
+    private final LeaderTracker leaderTracker;
     private final Duration contactWindow;
     private final Duration timeout;
     private volatile long gainedAtNanos = System.nanoTime();
 
     public LeadershipTransfer(
-            RaftEngine engine, ClusterView view, LeaderTracker leadership, Duration contactWindow, Duration timeout) {
+            RaftEngine engine,
+            ClusterView view,
+            LeaderTracker leaderTracker,
+            Duration contactWindow,
+            Duration timeout) {
         this.engine = engine;
         this.view = view;
-        this.leadership = leadership;
+        this.leaderTracker = leaderTracker;
         this.contactWindow = contactWindow;
         this.timeout = timeout;
     }
@@ -54,25 +58,25 @@ public final class LeadershipTransfer {
      * A new leader has not heard from anybody yet. Silence of a member means nothing until one contact window has
      * passed.
      */
-    public void leadershipGained() {
+    public void onLeadershipGained() {
         gainedAtNanos = System.nanoTime();
     }
 
     TransferResponse transfer(TransferRequest request) {
-        leadership.notLeader().ifPresent(refusal -> {
-            throw refusal;
+        leaderTracker.notLeader().ifPresent(notLeader -> {
+            throw notLeader;
         });
-        long begun = System.nanoTime();
+        long start = System.nanoTime();
         EngineStatus before = engine.status();
         PeerAddress target = target(request.nodeId(), before);
         if (before.leader().filter(target::equals).isPresent()) {
             return new TransferResponse(view.idOf(target), before.term(), 0);
         }
-        requireInTouch(target);
+        requireReachable(target);
         log.info("leadership transfer started to={} term={}", view.idOf(target), before.term());
         begin(target);
-        EngineStatus after = awaitCommit(target, before, begun, timeout);
-        long durationMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+        EngineStatus after = awaitCommit(target, before, start, timeout);
+        long durationMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         log.info(
                 "leadership transferred to={} term={} duration_ms={}", view.idOf(target), after.term(), durationMillis);
         return new TransferResponse(view.idOf(target), after.term(), durationMillis);
@@ -83,20 +87,20 @@ public final class LeadershipTransfer {
      * the time is over. The target may be stopping too, for example when all machines are shut down; then its silence
      * ends the wait.
      */
-    public void awayFromHere() {
-        toOneOf(any -> true);
+    public void transferToBestSuccessor() {
+        transferToAny(any -> true);
     }
 
     /** @return whether one of these leads now; false if this node did not lead, or none of them answers */
-    boolean toOneOf(Predicate<PeerAddress> fit) {
+    boolean transferToAny(Predicate<PeerAddress> eligible) {
         EngineStatus before = engine.status();
-        Optional<PeerAddress> target = successor(before, fit);
+        Optional<PeerAddress> target = successor(before, eligible);
         if (before.role() != EngineRole.LEADER || target.isEmpty()) {
             return false;
         }
-        long begun = System.nanoTime();
+        long start = System.nanoTime();
         begin(target.get());
-        awaitCommit(target.get(), before, begun, contactWindow);
+        awaitCommit(target.get(), before, start, contactWindow);
         return true;
     }
 
@@ -105,18 +109,19 @@ public final class LeadershipTransfer {
      * still seems alive. If it were counted on, a change of the members could stop the cluster until it is back, so each
      * has to answer another heartbeat.
      */
-    List<VoterLiveness> votersOnceHeard() {
-        long begun = System.nanoTime();
+    List<VoterLiveness> probeVoters() {
+        long start = System.nanoTime();
         Map<PeerAddress, PeerTraffic> before = engine.traffic();
         while (true) {
             List<VoterLiveness> voters = view.voters();
             long now = System.nanoTime();
             boolean early = now - gainedAtNanos < contactWindow.toNanos();
-            Set<String> silent = silentSince(before);
-            boolean allHeard = voters.stream().allMatch(voter -> voter.alive() ? !silent.contains(voter.id()) : !early);
-            if (allHeard || now - begun >= contactWindow.toNanos() && !early) {
+            Set<String> unresponsive = unresponsiveSince(before);
+            boolean allResponded =
+                    voters.stream().allMatch(voter -> voter.alive() ? !unresponsive.contains(voter.id()) : !early);
+            if (allResponded || now - start >= contactWindow.toNanos() && !early) {
                 return voters.stream()
-                        .map(voter -> silent.contains(voter.id()) ? voter.silent() : voter)
+                        .map(voter -> unresponsive.contains(voter.id()) ? voter.asUnresponsive() : voter)
                         .toList();
             }
             LeaderExecutor.pause();
@@ -124,19 +129,19 @@ public final class LeadershipTransfer {
     }
 
     /** Ids of those that have answered heartbeats before, and none since. */
-    private Set<String> silentSince(Map<PeerAddress, PeerTraffic> before) {
+    private Set<String> unresponsiveSince(Map<PeerAddress, PeerTraffic> before) {
         Map<PeerAddress, PeerTraffic> now = engine.traffic();
         return before.entrySet().stream()
-                .filter(then ->
-                        now.get(then.getKey()).heartbeats() == then.getValue().heartbeats())
-                .map(then -> view.idOf(then.getKey()))
+                .filter(previous -> now.get(previous.getKey()).heartbeats()
+                        == previous.getValue().heartbeats())
+                .map(previous -> view.idOf(previous.getKey()))
                 .collect(Collectors.toSet());
     }
 
-    /** As {@link ClusterView#tolerates}, without taking those for silent that were not heard yet. */
-    int toleratesOnceHeard() {
-        votersOnceHeard();
-        return view.tolerates();
+    /** As {@link ClusterView#failureTolerance}, without taking those for silent that were not heard yet. */
+    int probeFailureTolerance() {
+        probeVoters();
+        return view.failureTolerance();
     }
 
     private PeerAddress target(String nodeId, EngineStatus status) {
@@ -150,10 +155,10 @@ public final class LeadershipTransfer {
                 .filter(peer ->
                         view.idOf(peer).equals(nodeId) || peer.toString().equals(nodeId))
                 .findFirst()
-                .orElseThrow(() -> unfit(nodeId, status));
+                .orElseThrow(() -> invalidTarget(nodeId, status));
     }
 
-    private ApiException unfit(String nodeId, EngineStatus status) {
+    private ApiException invalidTarget(String nodeId, EngineStatus status) {
         boolean nonvoter = status.membership().nonvoters().stream()
                 .anyMatch(peer -> view.idOf(peer).equals(nodeId));
         return nonvoter
@@ -165,19 +170,19 @@ public final class LeadershipTransfer {
      * The voter in contact that has run longest, because a process is slow until its code is compiled. One that is drained,
      * has no room for what clients write, or is far behind, is used only if there is no other.
      */
-    private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> fit) {
+    private Optional<PeerAddress> successor(EngineStatus status, Predicate<PeerAddress> eligible) {
         Map<PeerAddress, PeerProgress> progress = engine.progress();
         return status.membership().voters().stream()
-                .filter(peer -> isInTouch(progress.get(peer)) && !view.isStalled(peer) && fit.test(peer))
+                .filter(peer -> isReachable(progress.get(peer)) && !view.isStalled(peer) && eligible.test(peer))
                 .max(Comparator.<PeerAddress, Boolean>comparing(peer -> !view.isDrained(peer))
-                        .thenComparing(peer -> !view.lacksRoom(peer))
-                        .thenComparingLong(peer -> nearness(progress.get(peer), status))
+                        .thenComparing(peer -> !view.isLowOnDisk(peer))
+                        .thenComparingLong(peer -> catchUpScore(progress.get(peer), status))
                         .thenComparing(view::uptime)
                         .thenComparingLong(peer -> progress.get(peer).matchIndex()));
     }
 
     /** The same for all that keep up; less the further one is behind. */
-    private static long nearness(PeerProgress progress, EngineStatus status) {
+    private static long catchUpScore(PeerProgress progress, EngineStatus status) {
         return Math.min(progress.matchIndex(), Math.max(1, status.lastLogIndex() - Quorum.LAG_MAX));
     }
 
@@ -185,10 +190,10 @@ public final class LeadershipTransfer {
      * While leadership is offered to a member that does not answer, nobody leads; and the attempt makes the engine
      * forget which members it still has to reach.
      */
-    private void requireInTouch(PeerAddress target) {
-        while (!isInTouch(engine.progress().get(target))) {
-            leadership.notLeader().ifPresent(refusal -> {
-                throw refusal;
+    private void requireReachable(PeerAddress target) {
+        while (!isReachable(engine.progress().get(target))) {
+            leaderTracker.notLeader().ifPresent(notLeader -> {
+                throw notLeader;
             });
             if (System.nanoTime() - gainedAtNanos >= contactWindow.toNanos()) {
                 throw new ApiException(
@@ -198,7 +203,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    private boolean isInTouch(PeerProgress progress) {
+    private boolean isReachable(PeerProgress progress) {
         return progress != null
                 && progress.lastContactMillis() >= 0
                 && progress.lastContactMillis() <= contactWindow.toMillis();
@@ -213,17 +218,18 @@ public final class LeadershipTransfer {
                     "leadership was not transferred to " + view.idOf(target) + ": "
                             + e.getCause().getMessage());
         } catch (TimeoutException e) {
-            throw notInTime(target);
+            throw timeoutError(target);
         } catch (InterruptedException e) {
             throw LeaderExecutor.interrupted();
         }
     }
 
-    /** @param silenceMax how long neither the target nor another leader may be heard */
-    private EngineStatus awaitCommit(PeerAddress target, EngineStatus before, long begunNanos, Duration silenceMax) {
-        long heardNanos = System.nanoTime();
+    /** @param contactTimeout how long neither the target nor another leader may be heard */
+    private EngineStatus awaitCommit(
+            PeerAddress target, EngineStatus before, long startNanos, Duration contactTimeout) {
+        long lastContactNanos = System.nanoTime();
         long lastOfOldTerm = before.lastLogIndex();
-        while (System.nanoTime() - begunNanos < timeout.toNanos()) {
+        while (System.nanoTime() - startNanos < timeout.toNanos()) {
             EngineStatus now = engine.status();
             if (now.term() == before.term()) {
                 lastOfOldTerm = now.lastLogIndex();
@@ -233,22 +239,22 @@ public final class LeadershipTransfer {
             if (moved && now.commitIndex() > lastOfOldTerm) {
                 return now;
             }
-            boolean heard = now.role() == EngineRole.LEADER
-                    ? isInTouch(engine.progress().get(target))
+            boolean inContact = now.role() == EngineRole.LEADER
+                    ? isReachable(engine.progress().get(target))
                     : now.leader().isPresent();
-            if (heard) {
-                heardNanos = System.nanoTime();
-            } else if (System.nanoTime() - heardNanos > silenceMax.toNanos()) {
+            if (inContact) {
+                lastContactNanos = System.nanoTime();
+            } else if (System.nanoTime() - lastContactNanos > contactTimeout.toNanos()) {
                 throw new ApiException(
                         ErrorCode.OUTCOME_UNKNOWN,
                         "leadership was offered to " + view.idOf(target) + ", which no longer responds");
             }
             LeaderExecutor.pause();
         }
-        throw notInTime(target);
+        throw timeoutError(target);
     }
 
-    private ApiException notInTime(PeerAddress target) {
+    private ApiException timeoutError(PeerAddress target) {
         return new ApiException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "leadership was offered to " + view.idOf(target) + ", which has not committed an entry within "

@@ -34,8 +34,8 @@ public final class MembershipReconciler {
     private final EpochInitializer epoch;
     private final PromoteProcedure promotion;
     private final RemoveProcedure removal;
-    private final BooleanSupplier leads;
-    private final Map<String, PeerHello> heard = new ConcurrentHashMap<>();
+    private final BooleanSupplier isLeader;
+    private final Map<String, PeerHello> queueHello = new ConcurrentHashMap<>();
 
     public MembershipReconciler(
             NodeIdentity self,
@@ -44,39 +44,39 @@ public final class MembershipReconciler {
             EpochInitializer epoch,
             PromoteProcedure promotion,
             RemoveProcedure removal,
-            BooleanSupplier leads) {
+            BooleanSupplier isLeader) {
         this.self = self;
         this.directory = directory;
         this.changes = changes;
         this.epoch = epoch;
         this.promotion = promotion;
         this.removal = removal;
-        this.leads = leads;
+        this.isLeader = isLeader;
     }
 
     /** Whether this node leads and has applied everything of earlier terms: its records are the newest there are. */
-    boolean leads() {
-        return leads.getAsBoolean();
+    boolean isLeader() {
+        return isLeader.getAsBoolean();
     }
 
     /** A member introduced itself; its record is brought up to date at the next look, if this node leads. */
-    void heard(PeerHello hello) {
-        heard.put(hello.nodeId(), hello);
+    void queueHello(PeerHello hello) {
+        queueHello.put(hello.nodeId(), hello);
     }
 
-    public void carryOn() {
-        if (!leads.getAsBoolean()) {
-            heard.clear();
+    public void reconcile() {
+        if (!isLeader.getAsBoolean()) {
+            queueHello.clear();
             return;
         }
         epoch.openIfNeeded();
-        introduceSelf();
-        heard.keySet().forEach(nodeId -> noteHeard(heard.remove(nodeId)));
+        updateOwnRecord();
+        queueHello.keySet().forEach(nodeId -> updateFromHello(queueHello.remove(nodeId)));
         ApiException failed = null;
         for (VersionedRecord<MemberRecord> record :
                 directory.contents().members().values()) {
             try {
-                carryOn(record);
+                reconcile(record);
             } catch (ApiException e) {
                 // One that died on its way must not keep the others from theirs.
                 failed = e;
@@ -87,63 +87,64 @@ public final class MembershipReconciler {
         }
     }
 
-    private void carryOn(VersionedRecord<MemberRecord> record) {
+    private void reconcile(VersionedRecord<MemberRecord> record) {
         MemberRecord member = record.value();
         PeerAddress address = PeerAddress.parse(member.address());
         EngineStatus status = changes.engine().status();
-        boolean votes = status.membership().voters().contains(address);
+        boolean isVoter = status.membership().voters().contains(address);
         boolean present = ClusterView.contains(status, address);
         switch (member.intent()) {
-            case NONVOTER -> addWhenAbsent(member, address, present);
+            case NONVOTER -> addIfAbsent(member, address, present);
             case VOTER -> {
-                addWhenAbsent(member, address, present);
-                if (present && !votes && promotion.hasCaughtUp(address)) {
-                    promotion.carryOut(record);
+                addIfAbsent(member, address, present);
+                if (present && !isVoter && promotion.hasCaughtUp(address)) {
+                    promotion.completePromotion(record);
                 }
             }
-            case PROMOTING -> promotion.carryOut(record);
-            case LEAVING -> removal.carryOn(member);
+            case PROMOTING -> promotion.completePromotion(record);
+            case LEAVING -> removal.resume(member);
         }
     }
 
-    private void addWhenAbsent(MemberRecord member, PeerAddress address, boolean present) {
+    private void addIfAbsent(MemberRecord member, PeerAddress address, boolean present) {
         if (!present) {
             log.info("member added from its record node_id={} address={} as=nonvoter", member.nodeId(), address);
             changes.await("adding " + member.nodeId(), changes.engine().addNonvoter(address));
         }
     }
 
-    private void introduceSelf() {
-        MemberRecords contents = directory.contents();
-        VersionedRecord<MemberRecord> known = contents.members().get(self.nodeId());
-        MemberRecord wanted = new MemberRecord(
+    private void updateOwnRecord() {
+        MemberRecords memberRecords = directory.contents();
+        VersionedRecord<MemberRecord> existing = memberRecords.members().get(self.nodeId());
+        MemberRecord desired = new MemberRecord(
                 self.description(),
-                known == null ? MemberIntent.VOTER : known.value().intent());
-        if (known != null && known.value().equals(wanted)) {
+                existing == null ? MemberIntent.VOTER : existing.value().intent());
+        if (existing != null && existing.value().equals(desired)) {
             return;
         }
         changes.write(
                 List.of(new Condition.RevisionIs(
-                        MemberDirectory.memberKey(self.nodeId()), known == null ? 0 : known.revision())),
-                MemberDirectory.put(wanted));
+                        MemberDirectory.memberKey(self.nodeId()), existing == null ? 0 : existing.revision())),
+                MemberDirectory.put(desired));
     }
 
-    private void noteHeard(PeerHello hello) {
-        VersionedRecord<MemberRecord> known =
+    private void updateFromHello(PeerHello hello) {
+        VersionedRecord<MemberRecord> existing =
                 hello == null ? null : directory.contents().members().get(hello.nodeId());
-        if (known == null || known.value().intent() == MemberIntent.LEAVING) {
+        if (existing == null || existing.value().intent() == MemberIntent.LEAVING) {
             return;
         }
-        MemberRecord member = known.value();
-        boolean sameLife = member.instanceId() == null || member.instanceId().equals(hello.instanceId());
-        if (!sameLife || !member.address().equals(hello.address()) || hello.bootId() < member.bootId()) {
+        MemberRecord member = existing.value();
+        boolean sameInstance =
+                member.instanceId() == null || member.instanceId().equals(hello.instanceId());
+        if (!sameInstance || !member.address().equals(hello.address()) || hello.bootId() < member.bootId()) {
             return;
         }
-        MemberRecord wanted = member.heard(hello);
-        if (!wanted.equals(member)) {
+        MemberRecord desired = member.updatedFrom(hello);
+        if (!desired.equals(member)) {
             changes.write(
-                    List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), known.revision())),
-                    MemberDirectory.put(wanted));
+                    List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), existing.revision())),
+                    MemberDirectory.put(desired));
             log.info(
                     "member record updated node_id={} start={} version={}",
                     member.nodeId(),

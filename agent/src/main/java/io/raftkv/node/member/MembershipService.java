@@ -27,38 +27,38 @@ import java.util.concurrent.CompletableFuture;
 public final class MembershipService implements ClusterService {
     private final ClusterView view;
     private final ServingGate gate;
-    private final LeaderTracker leadership;
-    private final LeaderExecutor duties;
-    private final JoinProcedure joining;
+    private final LeaderTracker leaderTracker;
+    private final LeaderExecutor executor;
+    private final JoinProcedure joinProcedure;
     private final RemoveProcedure removal;
     private final PromoteProcedure promotion;
     private final LeadershipTransfer transfer;
-    private final HelloHandler introductions;
-    private final HelloVerifier askingBack;
+    private final HelloHandler helloHandler;
+    private final HelloVerifier verifier;
     private final OperationLeaseService leases;
 
     public MembershipService(
             ClusterView view,
             ServingGate gate,
-            LeaderTracker leadership,
-            LeaderExecutor duties,
-            JoinProcedure joining,
+            LeaderTracker leaderTracker,
+            LeaderExecutor executor,
+            JoinProcedure joinProcedure,
             RemoveProcedure removal,
             PromoteProcedure promotion,
             LeadershipTransfer transfer,
-            HelloHandler introductions,
-            HelloVerifier askingBack,
+            HelloHandler helloHandler,
+            HelloVerifier verifier,
             OperationLeaseService leases) {
         this.view = view;
         this.gate = gate;
-        this.leadership = leadership;
-        this.duties = duties;
-        this.joining = joining;
+        this.leaderTracker = leaderTracker;
+        this.executor = executor;
+        this.joinProcedure = joinProcedure;
         this.removal = removal;
         this.promotion = promotion;
         this.transfer = transfer;
-        this.introductions = introductions;
-        this.askingBack = askingBack;
+        this.helloHandler = helloHandler;
+        this.verifier = verifier;
         this.leases = leases;
     }
 
@@ -79,20 +79,20 @@ public final class MembershipService implements ClusterService {
 
     @Override
     public void onNewLeader(Runnable listener) {
-        leadership.onNewLeader(listener);
+        leaderTracker.onNewLeader(listener);
     }
 
     @Override
     public CompletableFuture<JoinResponse> join(JoinRequest request, boolean fromMember, OptionalLong lease) {
         return onLeader(
-                gate.faultRefusal(),
-                auto(request) ? leases::awaitLeadership : () -> leases.require(lease),
-                () -> joining.join(request, fromMember));
+                gate.faultRejection(),
+                isAutomatic(request) ? leases::awaitLeadership : () -> leases.require(lease),
+                () -> joinProcedure.join(request, fromMember));
     }
 
     @Override
     public CompletableFuture<RemoveResponse> remove(RemoveRequest request, OptionalLong lease) {
-        return onLeader(gate.removalRefusal(), () -> leases.require(lease), () -> removal.remove(request));
+        return onLeader(gate.removalRejection(), () -> leases.require(lease), () -> removal.remove(request));
     }
 
     @Override
@@ -107,26 +107,28 @@ public final class MembershipService implements ClusterService {
 
     @Override
     public PeerHello hello(PeerHello from, boolean fromMember) {
-        PeerHello answer = introductions.answer(from);
-        askingBack.consider(from, fromMember);
-        return answer;
+        PeerHello response = helloHandler.reply(from);
+        verifier.verifyIfChanged(from, fromMember);
+        return response;
     }
 
     /** A node that joins by itself asks for no operator: what an operator does meanwhile must not keep it away. */
-    private static boolean auto(JoinRequest request) {
+    private static boolean isAutomatic(JoinRequest request) {
         return Boolean.TRUE.equals(request.auto());
     }
 
     private <T> CompletableFuture<T> onLeader(OptionalLong lease, Callable<T> request) {
         // A draining leader still serves its cluster: that is how leadership gets away from it.
-        return onLeader(gate.faultRefusal(), () -> leases.require(lease), request);
+        return onLeader(gate.faultRejection(), () -> leases.require(lease), request);
     }
 
-    private <T> CompletableFuture<T> onLeader(Optional<ApiException> byGate, Runnable permission, Callable<T> request) {
-        Optional<ApiException> refusal = byGate.or(leadership::notLeader);
-        return refusal.<CompletableFuture<T>>map(CompletableFuture::failedFuture)
-                .orElseGet(() -> duties.submit(() -> {
-                    permission.run();
+    private <T> CompletableFuture<T> onLeader(
+            Optional<ApiException> gateRejection, Runnable precondition, Callable<T> request) {
+        Optional<ApiException> rejection = gateRejection.or(leaderTracker::notLeader);
+        return rejection
+                .<CompletableFuture<T>>map(CompletableFuture::failedFuture)
+                .orElseGet(() -> executor.submit(() -> {
+                    precondition.run();
                     return request.call();
                 }));
     }

@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a nonvoter its vote, once it is at most {@link #LAG_ENTRIES_MAX} entries behind. An empty voter would count for
+ * Gives a nonvoter its vote, once it is at most {@link #MAX_LAG_ENTRIES} entries behind. An empty voter would count for
  * the quorum and help nobody. Leader only, one at a time.
  */
 public final class PromoteProcedure {
     /** A member further behind is not promoted. */
-    static final long LAG_ENTRIES_MAX = 100;
+    static final long MAX_LAG_ENTRIES = 100;
 
     private static final Logger log = LoggerFactory.getLogger(PromoteProcedure.class);
 
@@ -40,61 +40,61 @@ public final class PromoteProcedure {
             throw new ApiException(ErrorCode.BAD_REQUEST, "node_id is missing");
         }
         changes.requireLeadership();
-        VersionedRecord<MemberRecord> found = directory
+        VersionedRecord<MemberRecord> stored = directory
                 .contents()
                 .find(request.nodeId())
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.NODE_NOT_FOUND, request.nodeId() + " is not a member: join it first"));
-        MemberRecord member = found.value();
+        MemberRecord member = stored.value();
         PeerAddress address = PeerAddress.parse(member.address());
         if (member.intent() == MemberIntent.LEAVING) {
             throw new ApiException(ErrorCode.CONFLICT, member.nodeId() + " is being removed");
         }
-        if (votes(address)) {
+        if (isVoter(address)) {
             return new PromoteResponse(member.nodeId(), ClusterView.VOTER, "up");
         }
         long lag = lag(address);
-        if (lag > LAG_ENTRIES_MAX && member.intent() != MemberIntent.PROMOTING) {
+        if (lag > MAX_LAG_ENTRIES && member.intent() != MemberIntent.PROMOTING) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     member.nodeId()
                             + (lag == Long.MAX_VALUE ? " has not responded yet" : " is " + lag + " entries behind")
-                            + "; at most " + LAG_ENTRIES_MAX + " are allowed: wait until it has caught up");
+                            + "; at most " + MAX_LAG_ENTRIES + " are allowed: wait until it has caught up");
         }
-        carryOut(found);
+        completePromotion(stored);
         return new PromoteResponse(member.nodeId(), ClusterView.VOTER, "up");
     }
 
     /** Whether a member that wants a vote has caught up. */
     boolean hasCaughtUp(PeerAddress address) {
-        return lag(address) <= LAG_ENTRIES_MAX;
+        return lag(address) <= MAX_LAG_ENTRIES;
     }
 
     /** Gives the vote, continuing from wherever an earlier attempt was interrupted. */
-    void carryOut(VersionedRecord<MemberRecord> found) {
-        MemberRecord member = found.value();
+    void completePromotion(VersionedRecord<MemberRecord> stored) {
+        MemberRecord member = stored.value();
         PeerAddress address = PeerAddress.parse(member.address());
-        if (member.intent() != MemberIntent.PROMOTING && !votes(address)) {
-            rewrite(found, MemberIntent.PROMOTING);
+        if (member.intent() != MemberIntent.PROMOTING && !isVoter(address)) {
+            writeIntent(stored, MemberIntent.PROMOTING);
         }
-        if (!votes(address)) {
+        if (!isVoter(address)) {
             log.info("promoting member node_id={} address={}", member.nodeId(), address);
             changes.await("promoting " + member.nodeId(), changes.engine().addVoter(address));
         }
-        VersionedRecord<MemberRecord> now = directory.contents().members().get(member.nodeId());
-        if (now != null && now.value().intent() == MemberIntent.PROMOTING) {
-            rewrite(now, MemberIntent.VOTER);
+        VersionedRecord<MemberRecord> current = directory.contents().members().get(member.nodeId());
+        if (current != null && current.value().intent() == MemberIntent.PROMOTING) {
+            writeIntent(current, MemberIntent.VOTER);
         }
     }
 
-    private void rewrite(VersionedRecord<MemberRecord> record, MemberIntent intent) {
+    private void writeIntent(VersionedRecord<MemberRecord> record, MemberIntent intent) {
         MemberRecord member = record.value();
         changes.write(
                 List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), record.revision())),
-                MemberDirectory.put(member.with(intent)));
+                MemberDirectory.put(member.withIntent(intent)));
     }
 
-    private boolean votes(PeerAddress address) {
+    private boolean isVoter(PeerAddress address) {
         return changes.engine().status().membership().voters().contains(address);
     }
 

@@ -12,32 +12,32 @@ import java.util.stream.Collectors;
 final class QuorumGuard {
     private QuorumGuard() {}
 
-    static long answering(List<VoterLiveness> voters) {
+    static long responsiveCount(List<VoterLiveness> voters) {
         return voters.stream().filter(VoterLiveness::alive).count();
     }
 
     /** Why removing {@code target} from {@code voters} must be refused, empty when it is safe. */
-    public static Optional<String> refusal(String target, List<VoterLiveness> voters) {
+    public static Optional<String> checkRemoval(String target, List<VoterLiveness> voters) {
         if (voters.stream().noneMatch(voter -> voter.id().equals(target))) {
             return Optional.empty();
         }
-        List<VoterLiveness> left =
+        List<VoterLiveness> remaining =
                 voters.stream().filter(voter -> !voter.id().equals(target)).toList();
-        if (left.isEmpty()) {
+        if (remaining.isEmpty()) {
             return Optional.of(target + " is the last voter: a cluster needs at least one");
         }
-        long answering = answering(left);
-        Quorum quorum = new Quorum(left.size());
-        if (quorum.isReachedBy(answering)) {
+        long responsiveCount = responsiveCount(remaining);
+        Quorum quorum = new Quorum(remaining.size());
+        if (quorum.isReachedBy(responsiveCount)) {
             return Optional.empty();
         }
-        String silent = left.stream()
+        String silent = remaining.stream()
                 .filter(voter -> !voter.alive())
                 .map(QuorumGuard::describe)
                 .collect(Collectors.joining("; "));
         return Optional.of("without " + target + " the cluster would lose quorum: " + quorum.majority() + " of the "
-                + left.size() + " remaining voters must respond to the leader, and only " + answering
-                + (answering == 1 ? " does" : " do") + " (" + silent
+                + remaining.size() + " remaining voters must respond to the leader, and only " + responsiveCount
+                + (responsiveCount == 1 ? " does" : " do") + " (" + silent
                 + "). Bring back an unreachable voter, or remove it first");
     }
 

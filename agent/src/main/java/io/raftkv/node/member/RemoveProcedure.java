@@ -46,33 +46,33 @@ public final class RemoveProcedure {
             throw new ApiException(ErrorCode.BAD_REQUEST, "node_id is missing");
         }
         changes.requireLeadership();
-        MemberRecords contents = directory.contents();
-        Optional<VersionedRecord<MemberRecord>> found = contents.find(request.nodeId());
-        if (found.isEmpty()) {
-            return alreadyGone(request, contents);
+        MemberRecords memberRecords = directory.contents();
+        Optional<VersionedRecord<MemberRecord>> stored = memberRecords.find(request.nodeId());
+        if (stored.isEmpty()) {
+            return handleNonMember(request, memberRecords);
         }
-        MemberRecord member = found.get().value();
+        MemberRecord member = stored.get().value();
         PeerAddress address = PeerAddress.parse(member.address());
-        if (member.intent() != MemberIntent.LEAVING || stillVotes(address)) {
-            guard(member.nodeId(), request.acceptDataLoss());
+        if (member.intent() != MemberIntent.LEAVING || isVoter(address)) {
+            checkQuorum(member.nodeId(), request.acceptDataLoss());
         }
         if (address.equals(self.address())) {
-            handOver(member.nodeId());
+            transferLeadership(member.nodeId());
         }
         if (member.intent() != MemberIntent.LEAVING) {
-            bury(found.get());
+            writeTombstone(stored.get());
         }
-        leave(member.nodeId());
-        return answer(member.nodeId());
+        completeRemoval(member.nodeId());
+        return response(member.nodeId());
     }
 
     /**
      * Continues a removal that an earlier leader started, unless that would stop the cluster now: fewer voters may
      * answer than that leader counted, and its own vote may be missing.
      */
-    void carryOn(MemberRecord member) {
-        boolean safe = !stillVotes(PeerAddress.parse(member.address()))
-                || QuorumGuard.refusal(member.nodeId(), transfer.votersOnceHeard())
+    void resume(MemberRecord member) {
+        boolean safe = !isVoter(PeerAddress.parse(member.address()))
+                || QuorumGuard.checkRemoval(member.nodeId(), transfer.probeVoters())
                         .isEmpty();
         if (!safe) {
             throw new ApiException(
@@ -81,11 +81,11 @@ public final class RemoveProcedure {
                             + " will be removed as soon as enough of the other voters are reachable, or when you"
                             + " request its removal again");
         }
-        leave(member.nodeId());
+        completeRemoval(member.nodeId());
     }
 
     /** Carries out a recorded intent to leave, from wherever it was interrupted. */
-    private void leave(String nodeId) {
+    private void completeRemoval(String nodeId) {
         VersionedRecord<MemberRecord> record = directory.contents().members().get(nodeId);
         if (record == null) {
             return;
@@ -93,7 +93,7 @@ public final class RemoveProcedure {
         PeerAddress address = PeerAddress.parse(record.value().address());
         if (address.equals(self.address())
                 && ClusterView.contains(changes.engine().status(), address)) {
-            handOver(nodeId);
+            transferLeadership(nodeId);
         }
         // Also for a member that is not in the configuration: it may be just about to get into it.
         log.info("removing member from the configuration node_id={} address={}", nodeId, address);
@@ -104,59 +104,60 @@ public final class RemoveProcedure {
         log.info("member removed node_id={} address={}", nodeId, address);
     }
 
-    private boolean stillVotes(PeerAddress address) {
+    private boolean isVoter(PeerAddress address) {
         return changes.engine().status().membership().voters().contains(address);
     }
 
-    private void guard(String nodeId, String acceptDataLoss) {
+    private void checkQuorum(String nodeId, String acceptDataLoss) {
         if (acceptDataLoss != null && !acceptDataLoss.equals(self.clusterId().toString())) {
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     "accept_data_loss names cluster " + acceptDataLoss + ", but this is " + self.clusterId());
         }
-        List<VoterLiveness> voters = transfer.votersOnceHeard();
+        List<VoterLiveness> voters = transfer.probeVoters();
         boolean last = voters.size() == 1;
-        QuorumGuard.refusal(nodeId, voters)
+        QuorumGuard.checkRemoval(nodeId, voters)
                 .filter(reason -> last || acceptDataLoss == null)
                 .ifPresent(reason -> {
                     throw new ApiException(ErrorCode.QUORUM_AT_RISK, reason);
                 });
     }
 
-    private void handOver(String nodeId) {
+    private void transferLeadership(String nodeId) {
         log.info("removing the leader, transferring leadership first node_id={}", nodeId);
-        transfer.awayFromHere();
+        transfer.transferToBestSuccessor();
         changes.requireLeadership();
         throw new ApiException(
                 ErrorCode.CONFLICT, nodeId + " is the leader and could not transfer leadership: nothing was removed");
     }
 
-    private void bury(VersionedRecord<MemberRecord> found) {
-        MemberRecord member = found.value();
+    private void writeTombstone(VersionedRecord<MemberRecord> stored) {
+        MemberRecord member = stored.value();
         MemberTombstone tombstone = new MemberTombstone(
                 member.nodeId(), member.address(), member.http(), member.instanceId(), System.currentTimeMillis());
         changes.write(
-                List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), found.revision())),
-                MemberDirectory.put(member.with(MemberIntent.LEAVING)),
+                List.of(new Condition.RevisionIs(MemberDirectory.memberKey(member.nodeId()), stored.revision())),
+                MemberDirectory.put(member.withIntent(MemberIntent.LEAVING)),
                 MemberDirectory.put(tombstone));
     }
 
-    private RemoveResponse alreadyGone(RemoveRequest request, MemberRecords contents) {
-        if (contents.tombstones().containsKey(request.nodeId())) {
-            return answer(request.nodeId());
+    private RemoveResponse handleNonMember(RemoveRequest request, MemberRecords memberRecords) {
+        if (memberRecords.tombstones().containsKey(request.nodeId())) {
+            return response(request.nodeId());
         }
         throw new ApiException(
                 ErrorCode.NODE_NOT_FOUND,
                 request.nodeId() + " is not a member; members are "
-                        + String.join(", ", contents.members().keySet()));
+                        + String.join(", ", memberRecords.members().keySet()));
     }
 
-    private RemoveResponse answer(String nodeId) {
-        Quorum left = new Quorum(changes.engine().status().membership().voters().size());
+    private RemoveResponse response(String nodeId) {
+        Quorum remaining =
+                new Quorum(changes.engine().status().membership().voters().size());
         return new RemoveResponse(
                 nodeId,
-                left.voters(),
-                transfer.toleratesOnceHeard(),
-                left.evenWarning().orElse(null));
+                remaining.voters(),
+                transfer.probeFailureTolerance(),
+                remaining.evenCountWarning().orElse(null));
     }
 }

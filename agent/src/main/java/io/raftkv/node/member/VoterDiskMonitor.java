@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class VoterDiskMonitor {
     /** So that two nodes that are both filling up do not pass leadership to and fro. */
-    private static final Duration AFTER_SUCCESS = Duration.ofMinutes(10);
+    private static final Duration TRANSFER_COOLDOWN = Duration.ofMinutes(10);
 
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final Logger log = LoggerFactory.getLogger(VoterDiskMonitor.class);
 
     private final NodeIdentity self;
-    private final Supplier<PeerStorageStatus> mine;
+    private final Supplier<PeerStorageStatus> localStorage;
     private final RaftEngine engine;
     private final ClusterView view;
     private final LeadershipTransfer transfer;
@@ -39,16 +39,16 @@ public final class VoterDiskMonitor {
     private long nextTryNanos;
     private volatile String shortage;
 
-    /** @param mine of this node */
+    /** @param localStorage of this node */
     public VoterDiskMonitor(
             NodeIdentity self,
-            Supplier<PeerStorageStatus> mine,
+            Supplier<PeerStorageStatus> localStorage,
             RaftEngine engine,
             ClusterView view,
             LeadershipTransfer transfer,
             LongSupplier nanoClock) {
         this.self = self;
-        this.mine = mine;
+        this.localStorage = localStorage;
         this.engine = engine;
         this.view = view;
         this.transfer = transfer;
@@ -57,13 +57,13 @@ public final class VoterDiskMonitor {
     }
 
     /** The error for a request that needs space while a majority has none. Asked for every write. */
-    public Optional<ApiException> refusal() {
-        String now = shortage;
-        return now == null ? Optional.empty() : Optional.of(new ApiException(ErrorCode.NO_SPACE, now));
+    public Optional<ApiException> rejection() {
+        String message = shortage;
+        return message == null ? Optional.empty() : Optional.of(new ApiException(ErrorCode.NO_SPACE, message));
     }
 
     /** A regular duty of a leader. */
-    public void look() {
+    public void check() {
         EngineStatus status = engine.status();
         if (status.role() != EngineRole.LEADER) {
             shortage = null;
@@ -75,28 +75,28 @@ public final class VoterDiskMonitor {
         if (shortage != null && before == null) {
             log.warn("too few voters have disk space, rejecting writes text=\"{}\"", shortage);
         }
-        if (!mine.get().hasRoom()) {
-            handOver(voters);
+        if (!localStorage.get().hasSpace()) {
+            transferLeadership(voters);
         }
     }
 
     /** Silence alone is none: an earlier version does not tell, and who is away counts only where another lacks room. */
     private Optional<String> shortage(List<PeerAddress> voters) {
-        List<PeerAddress> lacking = voters.stream()
-                .filter(voter -> isSelf(voter) ? !mine.get().hasRoom() : view.lacksRoom(voter))
+        List<PeerAddress> lowOnDisk = voters.stream()
+                .filter(voter -> isSelf(voter) ? !localStorage.get().hasSpace() : view.isLowOnDisk(voter))
                 .toList();
-        long able = voters.stream()
-                .filter(voter -> !lacking.contains(voter)
-                        && (isSelf(voter) || view.heard(voter).isPresent()))
+        long writableVoters = voters.stream()
+                .filter(voter -> !lowOnDisk.contains(voter)
+                        && (isSelf(voter) || view.recentHello(voter).isPresent()))
                 .count();
-        if (lacking.isEmpty() || new Quorum(voters.size()).isReachedBy(able)) {
+        if (lowOnDisk.isEmpty() || new Quorum(voters.size()).isReachedBy(writableVoters)) {
             return Optional.empty();
         }
-        return Optional.of(lacking.stream().map(this::lack).collect(Collectors.joining(", "))
+        return Optional.of(lowOnDisk.stream().map(this::describeShortage).collect(Collectors.joining(", "))
                 + ": too few voters can store more data, so nothing was written; reads and deletes still work");
     }
 
-    private String lack(PeerAddress voter) {
+    private String describeShortage(PeerAddress voter) {
         PeerStorageStatus storage = storage(voter).orElseThrow();
         return storage.filesDeleted()
                 ? "the files of " + view.idOf(voter) + " were deleted"
@@ -104,28 +104,30 @@ public final class VoterDiskMonitor {
                         + storage.reserveBytes();
     }
 
-    private void handOver(List<PeerAddress> voters) {
+    private void transferLeadership(List<PeerAddress> voters) {
         if (nanoClock.getAsLong() - nextTryNanos < 0) {
             return;
         }
-        long roomy = voters.stream()
+        long votersWithSpace = voters.stream()
                 .filter(voter ->
-                        storage(voter).filter(PeerStorageStatus::hasRoom).isPresent())
+                        storage(voter).filter(PeerStorageStatus::hasSpace).isPresent())
                 .count();
-        if (!new Quorum(voters.size()).isReachedBy(roomy)) {
+        if (!new Quorum(voters.size()).isReachedBy(votersWithSpace)) {
             return;
         }
-        nextTryNanos = nanoClock.getAsLong() + AFTER_FAILURE.toNanos();
-        if (transfer.toOneOf(
-                voter -> storage(voter).filter(PeerStorageStatus::hasPlenty).isPresent())) {
-            nextTryNanos = nanoClock.getAsLong() + AFTER_SUCCESS.toNanos();
+        nextTryNanos = nanoClock.getAsLong() + RETRY_DELAY.toNanos();
+        if (transfer.transferToAny(
+                voter -> storage(voter).filter(PeerStorageStatus::hasAmpleSpace).isPresent())) {
+            nextTryNanos = nanoClock.getAsLong() + TRANSFER_COOLDOWN.toNanos();
             log.warn("leadership transferred because this node cannot store new writes");
         }
     }
 
     /** Empty for a voter that does not tell. */
     private Optional<PeerStorageStatus> storage(PeerAddress voter) {
-        return isSelf(voter) ? Optional.of(mine.get()) : view.heard(voter).map(hello -> hello.storage());
+        return isSelf(voter)
+                ? Optional.of(localStorage.get())
+                : view.recentHello(voter).map(hello -> hello.storage());
     }
 
     private boolean isSelf(PeerAddress voter) {
@@ -137,7 +139,7 @@ public final class VoterDiskMonitor {
         List<PeerAddress> voters = engine.status().membership().voters();
         long others = voters.stream()
                 .filter(voter -> !isSelf(voter))
-                .flatMap(voter -> view.heard(voter).stream())
+                .flatMap(voter -> view.recentHello(voter).stream())
                 .filter(hello -> hello.storage() == null || !hello.storage().filesDeleted())
                 .count();
         return new Quorum(voters.size()).isReachedBy(others);

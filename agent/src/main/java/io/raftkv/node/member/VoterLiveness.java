@@ -7,7 +7,7 @@ package io.raftkv.node.member;
  */
 record VoterLiveness(String id, boolean alive, long lastContactMillis) {
     /** The same, whatever was heard of it before. */
-    VoterLiveness silent() {
+    VoterLiveness asUnresponsive() {
         return new VoterLiveness(id, false, lastContactMillis);
     }
 }

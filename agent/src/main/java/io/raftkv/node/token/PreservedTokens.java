@@ -17,20 +17,20 @@ import java.util.Optional;
 public final class PreservedTokens {
     private final AtomicFile file;
     private final Optional<TokensResponse> tokens;
-    private boolean forgotten;
+    private boolean deleted;
 
     /** @throws IOException if the file is there and cannot be read: to go on without it would let revoked tokens in */
     public PreservedTokens(Disk disk, Path dataDirectory) throws IOException {
-        file = new AtomicFile(disk, dataDirectory.resolve(TokenApi.CARRIED_FILE));
+        file = new AtomicFile(disk, dataDirectory.resolve(TokenApi.PRESERVED_TOKENS_FILE));
         Optional<byte[]> content = file.read();
         try {
             tokens = content.isEmpty()
                     ? Optional.empty()
                     : Optional.of(Json.mapper().readValue(content.get(), TokensResponse.class));
-        } catch (IOException damaged) {
+        } catch (IOException corrupt) {
             throw new IOException(
                     file.path() + " is corrupt. Remedy: restore again, or delete it to use the tokens in the backup",
-                    damaged);
+                    corrupt);
         }
     }
 
@@ -39,11 +39,11 @@ public final class PreservedTokens {
     }
 
     /** Once the epoch is open, they are in its log. A later epoch must not meet them again. */
-    public void forget() {
-        if (tokens.isPresent() && !forgotten) {
+    public void delete() {
+        if (tokens.isPresent() && !deleted) {
             try {
                 file.delete();
-                forgotten = true;
+                deleted = true;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

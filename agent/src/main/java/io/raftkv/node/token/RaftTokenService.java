@@ -44,10 +44,10 @@ public final class RaftTokenService implements TokenService {
     private static final int SUBJECT_CHARS_MAX = 256;
 
     private final NodeIdentity self;
-    private final ReplicatedTokenStore access;
+    private final ReplicatedTokenStore tokenStore;
     private final MemberDirectory members;
     private final MembershipWriter changes;
-    private final LeaderExecutor duties;
+    private final LeaderExecutor executor;
     private final ServingGate gate;
     private final LongSupplier revision;
     private final Clock clock;
@@ -55,18 +55,18 @@ public final class RaftTokenService implements TokenService {
     /** @param revision of this node's state */
     public RaftTokenService(
             NodeIdentity self,
-            ReplicatedTokenStore access,
+            ReplicatedTokenStore tokenStore,
             MemberDirectory members,
             MembershipWriter changes,
-            LeaderExecutor duties,
+            LeaderExecutor executor,
             ServingGate gate,
             LongSupplier revision,
             Clock clock) {
         this.self = self;
-        this.access = access;
+        this.tokenStore = tokenStore;
         this.members = members;
         this.changes = changes;
-        this.duties = duties;
+        this.executor = executor;
         this.gate = gate;
         this.revision = revision;
         this.clock = clock;
@@ -74,7 +74,7 @@ public final class RaftTokenService implements TokenService {
 
     @Override
     public TokensResponse list(boolean withHashes) {
-        return access.list(revision.getAsLong(), withHashes);
+        return tokenStore.list(revision.getAsLong(), withHashes);
     }
 
     @Override
@@ -84,11 +84,11 @@ public final class RaftTokenService implements TokenService {
         List<Grant> grants = grants(request.grants());
         requireFuture(request.expiresMs());
         return change("made", name, () -> {
-            Optional<StoredToken> there = access.named(name);
-            if (there.isPresent()) {
-                if (isNewest(there.get(), secret)
-                        && there.get().grants().equals(grants)
-                        && Objects.equals(there.get().expiresMs(), request.expiresMs())) {
+            Optional<StoredToken> current = tokenStore.findByName(name);
+            if (current.isPresent()) {
+                if (isCurrentSecret(current.get(), secret)
+                        && current.get().grants().equals(grants)
+                        && Objects.equals(current.get().expiresMs(), request.expiresMs())) {
                     return Optional.empty();
                 }
                 throw conflict("there is already a token '" + name
@@ -96,7 +96,7 @@ public final class RaftTokenService implements TokenService {
                         + " rotate " + name);
             }
             requireUnused(secret);
-            requireRoom();
+            requireSupportAndCapacity();
             String cluster = self.clusterId().toString();
             return Optional.of(ReplicatedTokenStore.put(new StoredToken(
                     name, cluster, grants, clock.millis(), caller, request.expiresMs(), List.of(secret), null)));
@@ -109,12 +109,12 @@ public final class RaftTokenService implements TokenService {
         SecretHash secret = secret(request.sha256());
         Long overlap = request.overlapMs();
         if (overlap == null || overlap < 0 || overlap > OVERLAP_MAX.toMillis()) {
-            throw bad("field 'overlap_ms' must be between 0 and " + OVERLAP_MAX.toMillis());
+            throw badRequest("field 'overlap_ms' must be between 0 and " + OVERLAP_MAX.toMillis());
         }
         requireFuture(request.expiresMs());
         return change("rotated", name, () -> {
-            StoredToken token = existing(name);
-            if (isNewest(token, secret)) {
+            StoredToken token = requireToken(name);
+            if (isCurrentSecret(token, secret)) {
                 return Optional.empty();
             }
             requireUnused(secret);
@@ -126,7 +126,7 @@ public final class RaftTokenService implements TokenService {
             if (until > secret.sinceMs()) {
                 secrets.add(new SecretHash(before.sha256(), before.sinceMs(), until));
             }
-            return Optional.of(ReplicatedTokenStore.put(token.renewed(secrets, request.expiresMs())));
+            return Optional.of(ReplicatedTokenStore.put(token.withSecrets(secrets, request.expiresMs())));
         });
     }
 
@@ -135,7 +135,7 @@ public final class RaftTokenService implements TokenService {
         return change(
                 "revoked",
                 name(name),
-                () -> Optional.of(ReplicatedTokenStore.delete(existing(name).name())));
+                () -> Optional.of(ReplicatedTokenStore.delete(requireToken(name).name())));
     }
 
     @Override
@@ -143,60 +143,62 @@ public final class RaftTokenService implements TokenService {
         if (subject.isBlank()
                 || subject.length() > SUBJECT_CHARS_MAX
                 || subject.chars().anyMatch(Character::isISOControl)) {
-            throw bad("the name must be one line of at most " + SUBJECT_CHARS_MAX + " characters");
+            throw badRequest("the name must be one line of at most " + SUBJECT_CHARS_MAX + " characters");
         }
         return change("denied", subject, () -> {
-            requireRoom();
-            long before = Math.max(clock.millis(), access.deniedBefore(subject));
+            requireSupportAndCapacity();
+            long before = Math.max(clock.millis(), tokenStore.revokedBefore(subject));
             return Optional.of(ReplicatedTokenStore.put(new JwtRevocation(subject, before)));
         });
     }
 
     /** @param decision what to write; empty if that was done already */
     private CompletableFuture<TokenChangeResponse> change(
-            String what, String name, Supplier<Optional<Mutation>> decision) {
-        return duties.asLeader(gate, changes, () -> {
+            String action, String name, Supplier<Optional<Mutation>> decision) {
+        return executor.submitAsLeader(gate, changes, () -> {
             if (gate.isClosed(NotServingReason.STARTING)) { // the entry that opens an epoch may replace all tokens
                 throw new ApiException(ErrorCode.NOT_READY, "this node is starting");
             }
             decision.get().ifPresent(mutation -> {
                 changes.write(List.of(), mutation);
-                log.info("token {} name=\"{}\"", what, name);
+                log.info("token {} name=\"{}\"", action, name);
             });
             return new TokenChangeResponse(name, revision.getAsLong());
         });
     }
 
-    private StoredToken existing(String name) {
-        return access.named(name)
+    private StoredToken requireToken(String name) {
+        return tokenStore
+                .findByName(name)
                 .orElseThrow(() -> new ApiException(ErrorCode.TOKEN_NOT_FOUND, "there is no token '" + name + "'"));
     }
 
-    private static boolean isNewest(StoredToken token, SecretHash secret) {
+    private static boolean isCurrentSecret(StoredToken token, SecretHash secret) {
         return token.secrets().get(0).sha256().equals(secret.sha256());
     }
 
     private void requireUnused(SecretHash secret) {
-        if (access.find(secret.sha256()).isPresent()) {
+        if (tokenStore.find(secret.sha256()).isPresent()) {
             throw conflict("another token already uses this secret: generate a new secret");
         }
     }
 
     /** A member that does not know these records would refuse the new token, and take the revoked JWT. */
-    private void requireRoom() {
-        List<String> earlier = FormatNegotiation.tooOldFor(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
-        if (!earlier.isEmpty()) {
-            throw conflict("the agent on " + String.join(", ", earlier) + " is too old for tokens. Remedy: upgrade it"
+    private void requireSupportAndCapacity() {
+        List<String> outdated =
+                FormatNegotiation.incompatibleMembers(Map.of(TokenApi.FORMAT, TokenApi.FORMAT_VERSION), members);
+        if (!outdated.isEmpty()) {
+            throw conflict("the agent on " + String.join(", ", outdated) + " is too old for tokens. Remedy: upgrade it"
                     + " (raftkvctl runbook show upgrade); JWTs work with all versions");
         }
-        if (access.size() >= TokenApi.TOKENS_MAX) {
+        if (tokenStore.size() >= TokenApi.TOKENS_MAX) {
             throw conflict("the limit of " + TokenApi.TOKENS_MAX + " tokens has been reached: revoke unused tokens");
         }
     }
 
     private static String name(String name) {
         if (name == null || !TokenApi.NAME.matcher(name).matches()) {
-            throw bad("a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
+            throw badRequest("a token name must have at most 64 letters, digits, '.', '_', '@' and '-', and must"
                     + " begin with a letter or digit");
         }
         return name;
@@ -204,25 +206,25 @@ public final class RaftTokenService implements TokenService {
 
     private SecretHash secret(String sha256) {
         if (sha256 == null || !sha256.matches("[0-9a-f]{64}")) {
-            throw bad("field 'sha256' must be the SHA-256 of the secret: 64 digits from 0-9 and a-f");
+            throw badRequest("field 'sha256' must be the SHA-256 of the secret: 64 digits from 0-9 and a-f");
         }
         return new SecretHash(sha256, clock.millis(), null);
     }
 
     private static List<Grant> grants(List<Grant> grants) {
         if (grants == null || grants.isEmpty() || grants.size() > TokenApi.GRANTS_MAX) {
-            throw bad("a token needs between 1 and " + TokenApi.GRANTS_MAX + " grants");
+            throw badRequest("a token needs between 1 and " + TokenApi.GRANTS_MAX + " grants");
         }
         for (Grant grant : grants) {
             if (grant == null || grant.role() == null || grant.role() == Role.PUBLIC) {
-                throw bad("the role of a grant must be monitor, read, write, backup or admin");
+                throw badRequest("the role of a grant must be monitor, read, write, backup or admin");
             }
             if (!grant.prefix().isEmpty() && grant.role() != Role.READ && grant.role() != Role.WRITE) {
-                throw bad("the role " + grant.role().label() + " applies to all keys and cannot have a prefix");
+                throw badRequest("the role " + grant.role().label() + " applies to all keys and cannot have a prefix");
             }
             if (!StandardCharsets.UTF_8.newEncoder().canEncode(grant.prefix())
                     || grant.prefix().getBytes(StandardCharsets.UTF_8).length > TokenApi.PREFIX_BYTES_MAX) {
-                throw bad("a prefix must be text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
+                throw badRequest("a prefix must be text of at most " + TokenApi.PREFIX_BYTES_MAX + " bytes");
             }
         }
         return List.copyOf(grants);
@@ -230,12 +232,12 @@ public final class RaftTokenService implements TokenService {
 
     private void requireFuture(Long expiresMillis) {
         if (expiresMillis != null && expiresMillis <= clock.millis()) {
-            throw bad("field 'expires_ms' is in the past according to this node's clock; the value is in"
+            throw badRequest("field 'expires_ms' is in the past according to this node's clock; the value is in"
                     + " milliseconds since 1970");
         }
     }
 
-    private static ApiException bad(String message) {
+    private static ApiException badRequest(String message) {
         return new ApiException(ErrorCode.BAD_REQUEST, message);
     }
 

@@ -28,7 +28,8 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
     private static final String TOKEN_PREFIX = "token/";
     private static final String DENIAL_PREFIX = "denied/";
     /** All threads read the time of a token's last use, so it is rarely written. */
-    private static final long USE_NOTED_EVERY_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long LAST_USED_RESOLUTION_MILLIS =
+            Duration.ofMinutes(1).toMillis();
 
     private final String nodeId;
     private final String clusterId;
@@ -45,14 +46,14 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         private final Map<String, JwtRevocation> denials = new ConcurrentHashMap<>();
 
         /** @return whether it is a record of these */
-        boolean follow(Bytes key, StoredValue value) {
+        boolean apply(Bytes key, StoredValue value) {
             String text = key.toUtf8();
             if (text.startsWith(TOKEN_PREFIX)) {
-                token(text.substring(TOKEN_PREFIX.length()), value);
+                applyToken(text.substring(TOKEN_PREFIX.length()), value);
             } else if (text.startsWith(DENIAL_PREFIX)) {
                 denials.compute(
                         text.substring(DENIAL_PREFIX.length()),
-                        (name, before) -> value == null
+                        (name, previous) -> value == null
                                 ? null
                                 : SystemRecordCache.decode(value, JwtRevocation.class)
                                         .value());
@@ -63,18 +64,18 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         }
 
         /** The new one first: a secret that both have is never missing. */
-        private void token(String name, StoredValue value) {
-            StoredToken now = value == null
+        private void applyToken(String name, StoredValue value) {
+            StoredToken updated = value == null
                     ? null
                     : SystemRecordCache.decode(value, StoredToken.class).value();
-            StoredToken before = now == null ? byName.remove(name) : byName.put(name, now);
-            if (now == null) {
+            StoredToken previous = updated == null ? byName.remove(name) : byName.put(name, updated);
+            if (updated == null) {
                 lastUsedMillis.remove(name);
-            } else if (now.cluster().equals(clusterId)) {
-                now.secrets().forEach(secret -> byHash.put(secret.sha256(), now));
+            } else if (updated.cluster().equals(clusterId)) {
+                updated.secrets().forEach(secret -> byHash.put(secret.sha256(), updated));
             }
-            if (before != null && !before.equals(now)) {
-                before.secrets().forEach(secret -> byHash.remove(secret.sha256(), before));
+            if (previous != null && !previous.equals(updated)) {
+                previous.secrets().forEach(secret -> byHash.remove(secret.sha256(), previous));
             }
         }
     }
@@ -89,7 +90,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         Records loaded = new Records();
         for (String prefix : List.of(TOKEN_PREFIX, DENIAL_PREFIX)) {
             reader.scan(KeyNamespace.SYSTEM, KeyRange.prefix(Bytes.utf8(prefix)), false, (key, value) -> {
-                loaded.follow(key, value);
+                loaded.apply(key, value);
                 return true;
             });
         }
@@ -98,25 +99,25 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
     }
 
     @Override
-    public void applied(Bytes key, StoredValue value) {
+    public void onApplied(Bytes key, StoredValue value) {
         // Each change makes every watcher show its credentials again, and other records change every second.
-        if (records.follow(key, value)) {
+        if (records.apply(key, value)) {
             changes.incrementAndGet();
         }
     }
 
     @Override
-    public long changes() {
+    public long changeCount() {
         return changes.get();
     }
 
     /** The node has applied what its cluster had committed when it started. */
-    public void caughtUp() {
+    public void markCaughtUp() {
         current = true;
     }
 
     @Override
-    public boolean isCurrent() {
+    public boolean isCaughtUp() {
         return current;
     }
 
@@ -126,15 +127,15 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
     }
 
     @Override
-    public long deniedBefore(String subject) {
-        JwtRevocation denial = records.denials.get(subject);
-        return denial == null ? Long.MIN_VALUE : denial.beforeMs();
+    public long revokedBefore(String subject) {
+        JwtRevocation jwtRevocation = records.denials.get(subject);
+        return jwtRevocation == null ? Long.MIN_VALUE : jwtRevocation.beforeMs();
     }
 
     @Override
-    public void used(String name, long nowMillis) {
+    public void recordUse(String name, long nowMillis) {
         Long last = lastUsedMillis.get(name);
-        if (last == null || nowMillis - last >= USE_NOTED_EVERY_MILLIS) {
+        if (last == null || nowMillis - last >= LAST_USED_RESOLUTION_MILLIS) {
             lastUsedMillis.put(name, nowMillis);
         }
     }
@@ -148,7 +149,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         return records.byName.size() + records.denials.size();
     }
 
-    Optional<StoredToken> named(String name) {
+    Optional<StoredToken> findByName(String name) {
         return Optional.ofNullable(records.byName.get(name))
                 .filter(token -> token.cluster().equals(clusterId));
     }
@@ -164,7 +165,7 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
                 now.byName.values().stream()
                         .filter(token -> token.cluster().equals(clusterId))
                         .sorted(Comparator.comparing(StoredToken::name))
-                        .map(token -> token.shown(withHashes, lastUsedMillis.get(token.name())))
+                        .map(token -> token.forResponse(withHashes, lastUsedMillis.get(token.name())))
                         .toList(),
                 now.denials.values().stream()
                         .sorted(Comparator.comparing(JwtRevocation::name))
@@ -188,8 +189,8 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
             }
         });
         carried.ifPresent(live -> {
-            live.tokens().forEach(token -> mutations.add(put(token.in(clusterId))));
-            live.denied().forEach(denial -> mutations.add(put(denial)));
+            live.tokens().forEach(token -> mutations.add(put(token.withCluster(clusterId))));
+            live.denied().forEach(jwtRevocation -> mutations.add(put(jwtRevocation)));
         });
         return mutations;
     }
@@ -198,8 +199,9 @@ public final class ReplicatedTokenStore implements SystemRecordCache, TokenStore
         return new Mutation.Put(Bytes.utf8(TOKEN_PREFIX + token.name()), SystemRecordCache.encode(token));
     }
 
-    static Mutation put(JwtRevocation denial) {
-        return new Mutation.Put(Bytes.utf8(DENIAL_PREFIX + denial.name()), SystemRecordCache.encode(denial));
+    static Mutation put(JwtRevocation jwtRevocation) {
+        return new Mutation.Put(
+                Bytes.utf8(DENIAL_PREFIX + jwtRevocation.name()), SystemRecordCache.encode(jwtRevocation));
     }
 
     static Mutation delete(String name) {

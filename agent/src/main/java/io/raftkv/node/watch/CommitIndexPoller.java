@@ -16,18 +16,18 @@ import java.util.function.LongSupplier;
  * leader tells a follower of no entry whose confirmation it has not got from it. So this asks again, ever more rarely.
  */
 final class CommitIndexPoller {
-    private static final long SILENCE_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long IDLE_NANOS = Duration.ofMillis(2).toNanos();
     /** After a round that ended too early. */
-    private static final long PAUSE_NANOS = 100_000;
+    private static final long RETRY_DELAY_NANOS = 100_000;
     /** With a round that has not ended; longer where the leader is far away. */
-    private static final long PATIENCE_NANOS_MIN = Duration.ofMillis(1).toNanos();
+    private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(1).toNanos();
 
-    private static final int DOUBLINGS_MAX = 10;
-    private static final int ROUNDS_MAX = 8;
-    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(100).toNanos();
+    private static final int MAX_DOUBLINGS = 10;
+    private static final int MAX_ROUNDS_IN_FLIGHT = 8;
+    private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
     private final WatchBackend node;
-    private final Executor thread;
+    private final Executor executor;
     private final LongSupplier nanoClock;
 
     private volatile Appended appended = new Appended(0, 0);
@@ -36,23 +36,23 @@ final class CommitIndexPoller {
     private final AtomicLong confirmedIndex = new AtomicLong();
 
     // Of the thread of the watches alone.
-    private int rounds;
-    private Appended askedFor;
-    private int repeats;
+    private int roundsInFlight;
+    private Appended lastPolled;
+    private int retries;
     private long quickestRoundNanos;
-    private long againNanos;
+    private long nextRetryNanos;
 
     private record Appended(long index, long askNanos) {}
 
-    CommitIndexPoller(WatchBackend node, Executor thread, LongSupplier nanoClock) {
+    CommitIndexPoller(WatchBackend node, Executor executor, LongSupplier nanoClock) {
         this.node = node;
-        this.thread = thread;
+        this.executor = executor;
         this.nanoClock = nanoClock;
     }
 
     /** Called by the thread that appends to the log. */
     void appended(long index) {
-        appended = new Appended(index, nanoClock.getAsLong() + (isKnown(appended) ? 0 : SILENCE_NANOS));
+        appended = new Appended(index, nanoClock.getAsLong() + (isApplied(appended) ? 0 : IDLE_NANOS));
     }
 
     /** Called by the apply thread. */
@@ -60,48 +60,48 @@ final class CommitIndexPoller {
         appliedIndex = index;
     }
 
-    private boolean isKnown(Appended entries) {
+    private boolean isApplied(Appended entries) {
         return entries.index() <= Math.max(appliedIndex, confirmedIndex.get());
     }
 
     /** Asks if it is time. @return after how many nanoseconds it wants to look again */
-    long look() {
+    long poll() {
         Appended last = appended;
-        if (rounds == ROUNDS_MAX || isKnown(last) || node.leads()) {
+        if (roundsInFlight == MAX_ROUNDS_IN_FLIGHT || isApplied(last) || node.isLeader()) {
             return Long.MAX_VALUE;
         }
         long now = nanoClock.getAsLong();
-        boolean again = last.equals(askedFor);
-        long left = (again ? againNanos : last.askNanos()) - now;
-        if (left > 0) {
-            return left;
+        boolean isRetry = last.equals(lastPolled);
+        long remainingNanos = (isRetry ? nextRetryNanos : last.askNanos()) - now;
+        if (remainingNanos > 0) {
+            return remainingNanos;
         }
-        repeats = again ? Math.min(repeats + 1, DOUBLINGS_MAX) : 0;
-        askedFor = last;
-        long patience = doubled(Math.max(PATIENCE_NANOS_MIN, 2 * quickestRoundNanos));
-        againNanos = now + patience;
-        rounds++;
-        node.promptLeader().whenComplete((index, failure) -> {
+        retries = isRetry ? Math.min(retries + 1, MAX_DOUBLINGS) : 0;
+        lastPolled = last;
+        long timeoutNanos = backoff(Math.max(MIN_TIMEOUT_NANOS, 2 * quickestRoundNanos));
+        nextRetryNanos = now + timeoutNanos;
+        roundsInFlight++;
+        node.pollCommitIndex().whenComplete((index, failure) -> {
             if (failure == null) {
                 confirmedIndex.accumulateAndGet(index, Math::max);
             }
-            thread.execute(() -> ended(now, failure == null));
+            executor.execute(() -> onRoundComplete(now, failure == null));
         });
-        return patience;
+        return timeoutNanos;
     }
 
-    private void ended(long begunNanos, boolean confirmed) {
+    private void onRoundComplete(long startNanos, boolean confirmed) {
         long now = nanoClock.getAsLong();
-        rounds--;
-        if (confirmed && (quickestRoundNanos == 0 || now - begunNanos < quickestRoundNanos)) {
-            quickestRoundNanos = now - begunNanos;
+        roundsInFlight--;
+        if (confirmed && (quickestRoundNanos == 0 || now - startNanos < quickestRoundNanos)) {
+            quickestRoundNanos = now - startNanos;
         }
-        if (rounds == 0) {
-            againNanos = now + doubled(PAUSE_NANOS);
+        if (roundsInFlight == 0) {
+            nextRetryNanos = now + backoff(RETRY_DELAY_NANOS);
         }
     }
 
-    private long doubled(long nanos) {
-        return Math.min(nanos << repeats, PAUSE_NANOS_MAX);
+    private long backoff(long nanos) {
+        return Math.min(nanos << retries, MAX_BACKOFF_NANOS);
     }
 }

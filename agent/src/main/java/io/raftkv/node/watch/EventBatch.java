@@ -7,26 +7,26 @@ import java.util.Optional;
 /** Collects the changes for one write to a watcher. */
 final class EventBatch {
     /** It takes changes until it has about so many bytes. */
-    static final int BYTES = 64 << 10;
+    static final int TARGET_BYTES = 64 << 10;
 
-    private final WatchSpec subject;
+    private final WatchSpec watchSpec;
     private final List<KeyChangeEvent> changes = new ArrayList<>();
     private long bytes;
     /** The first that it did not take. */
-    private KeyChangeEvent refused;
+    private KeyChangeEvent firstRejected;
 
-    EventBatch(WatchSpec subject) {
-        this.subject = subject;
+    EventBatch(WatchSpec watchSpec) {
+        this.watchSpec = watchSpec;
     }
 
     /** @return false if it is full, and did not take the change */
     boolean add(KeyChangeEvent change) {
-        if (bytes >= BYTES && (subject.format().isDivisible() || !continues(change))) {
-            refused = change;
+        if (bytes >= TARGET_BYTES && (watchSpec.format().isSplittable() || !isSameCommand(change))) {
+            firstRejected = change;
             return false;
         }
         changes.add(change);
-        bytes += change.weight(subject.values());
+        bytes += change.estimatedBytes(watchSpec.values());
         return true;
     }
 
@@ -35,19 +35,20 @@ final class EventBatch {
     }
 
     /** @param offered the revision up to which it was offered all changes */
-    long reaches(long offered) {
-        if (refused == null) {
+    long coveredRevision(long offered) {
+        if (firstRejected == null) {
             return offered;
         }
-        return continues(refused) ? last().revision() : last().bookmark();
+        return isSameCommand(firstRejected) ? last().revision() : last().bookmark();
     }
 
-    WatchResponse news(long offered) {
-        boolean torn = refused != null && continues(refused);
-        return new WatchResponse(false, changes, torn ? Optional.empty() : Optional.of(reaches(offered)));
+    WatchResponse toResponse(long offered) {
+        boolean splitsCommand = firstRejected != null && isSameCommand(firstRejected);
+        return new WatchResponse(
+                false, changes, splitsCommand ? Optional.empty() : Optional.of(coveredRevision(offered)));
     }
 
-    private boolean continues(KeyChangeEvent next) {
+    private boolean isSameCommand(KeyChangeEvent next) {
         return next.bookmark() == last().bookmark();
     }
 

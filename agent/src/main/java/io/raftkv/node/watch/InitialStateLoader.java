@@ -17,101 +17,102 @@ import java.util.function.BiConsumer;
  */
 final class InitialStateLoader {
     // One page of a listing.
-    private static final int KEYS_MAX = 10_000;
-    private static final long BYTES_MAX = 8 << 20;
+    private static final int MAX_KEYS = 10_000;
+    private static final long MAX_BYTES = 8 << 20;
 
-    private static final int READINGS_MAX = 2;
+    private static final int MAX_CONCURRENT_READS = 2;
 
     private final WatchBackend node;
-    private final Executor thread;
-    private final long heldBytesMax;
-    private final BiConsumer<Watcher, Throwable> done;
+    private final Executor executor;
+    private final long maxHeldBytes;
+    private final BiConsumer<Watcher, Throwable> onLoaded;
     private final Map<WatchSpec, Set<Watcher>> waiting = new LinkedHashMap<>();
-    private int readings;
+    private int activeReads;
     private long heldBytes;
 
     /**
-     * @param thread that of {@link WatchHub}
-     * @param heldBytesMax no reading begins while contents of this size wait for their clients
-     * @param done hears that a watcher has its content now, or else the failure
+     * @param executor that of {@link WatchHub}
+     * @param maxHeldBytes no reading begins while contents of this size wait for their clients
+     * @param onLoaded hears that a watcher has its content now, or else the failure
      */
-    InitialStateLoader(WatchBackend node, Executor thread, long heldBytesMax, BiConsumer<Watcher, Throwable> done) {
+    InitialStateLoader(
+            WatchBackend node, Executor executor, long maxHeldBytes, BiConsumer<Watcher, Throwable> onLoaded) {
         this.node = node;
-        this.thread = thread;
-        this.heldBytesMax = heldBytesMax;
-        this.done = done;
+        this.executor = executor;
+        this.maxHeldBytes = maxHeldBytes;
+        this.onLoaded = onLoaded;
     }
 
-    void ask(Watcher watcher) {
+    void enqueue(Watcher watcher) {
         waiting.computeIfAbsent(watcher.request.subject(), first -> new LinkedHashSet<>())
                 .add(watcher);
     }
 
     /** The watcher has all of its content, or wants it no more. */
     void release(Watcher watcher) {
-        waiting.computeIfPresent(watcher.request.subject(), (subject, watchers) -> {
+        waiting.computeIfPresent(watcher.request.subject(), (watchSpec, watchers) -> {
             watchers.remove(watcher);
             return watchers.isEmpty() ? null : watchers;
         });
-        if (watcher.content != null && --watcher.content.readers == 0) {
-            heldBytes -= watcher.content.bytes;
+        if (watcher.initialState != null && --watcher.initialState.readers == 0) {
+            heldBytes -= watcher.initialState.bytes;
         }
-        watcher.content = null;
+        watcher.initialState = null;
     }
 
-    boolean isShortOfMemory() {
-        return heldBytes >= heldBytesMax && !waiting.isEmpty();
+    boolean isBlockedOnMemory() {
+        return heldBytes >= maxHeldBytes && !waiting.isEmpty();
     }
 
     /** Begins the readings for which there is room. */
     void read() {
-        while (!waiting.isEmpty() && readings < READINGS_MAX && heldBytes < heldBytesMax) {
-            WatchSpec subject = waiting.keySet().iterator().next();
-            Set<Watcher> watchers = waiting.remove(subject);
-            readings++;
-            node.content(subject.range(), subject.values(), KEYS_MAX, BYTES_MAX)
-                    .thenApply(content -> encode(subject, content))
-                    .whenComplete((read, failure) -> thread.execute(() -> finish(watchers, read, failure)));
+        while (!waiting.isEmpty() && activeReads < MAX_CONCURRENT_READS && heldBytes < maxHeldBytes) {
+            WatchSpec watchSpec = waiting.keySet().iterator().next();
+            Set<Watcher> watchers = waiting.remove(watchSpec);
+            activeReads++;
+            node.readRange(watchSpec.range(), watchSpec.values(), MAX_KEYS, MAX_BYTES)
+                    .thenApply(content -> encode(watchSpec, content))
+                    .whenComplete((read, failure) -> executor.execute(() -> finish(watchers, read, failure)));
         }
     }
 
     private void finish(Set<Watcher> watchers, EncodedInitialState read, Throwable failure) {
-        readings--;
+        activeReads--;
         for (Watcher watcher : watchers) {
             if (watcher.stage != WatcherStage.LOADING) {
                 continue;
             }
             if (failure == null) {
                 watcher.position = read.revision;
-                watcher.content = read;
+                watcher.initialState = read;
                 watcher.nextPart = 0;
-                heldBytes += watcher.content.readers++ == 0 ? watcher.content.bytes : 0;
+                heldBytes += watcher.initialState.readers++ == 0 ? watcher.initialState.bytes : 0;
             }
-            done.accept(watcher, failure);
+            onLoaded.accept(watcher, failure);
         }
     }
 
-    private static EncodedInitialState encode(WatchSpec subject, RangeContents content) {
+    private static EncodedInitialState encode(WatchSpec watchSpec, RangeContents content) {
         EncodedInitialState encoded = new EncodedInitialState();
         encoded.revision = content.revision();
         List<KeyChangeEvent> keys = content.keys();
-        int taken = 0;
+        int encodedKeys = 0;
         do {
-            if (!content.whole() || encoded.bytes > BYTES_MAX) {
+            if (!content.whole() || encoded.bytes > MAX_BYTES) {
                 throw new ApiException(
                         ErrorCode.TOO_LARGE,
-                        "initial=true sends at most " + KEYS_MAX + " keys and " + (BYTES_MAX >> 20)
+                        "initial=true sends at most " + MAX_KEYS + " keys and " + (MAX_BYTES >> 20)
                                 + " MiB: list the keys with GET /keys, and watch after the revision of its first page");
             }
-            EventBatch portion = new EventBatch(subject);
-            while (taken < keys.size() && portion.add(keys.get(taken))) {
-                taken++;
+            EventBatch eventBatch = new EventBatch(watchSpec);
+            while (encodedKeys < keys.size() && eventBatch.add(keys.get(encodedKeys))) {
+                encodedKeys++;
             }
-            Optional<Long> bookmark = taken == keys.size() ? Optional.of(content.revision()) : Optional.empty();
-            byte[] part = subject.encode(new WatchResponse(encoded.parts.isEmpty(), portion.changes(), bookmark));
+            Optional<Long> bookmark = encodedKeys == keys.size() ? Optional.of(content.revision()) : Optional.empty();
+            byte[] part = watchSpec.encode(new WatchResponse(encoded.parts.isEmpty(), eventBatch.changes(), bookmark));
             encoded.parts.add(part);
             encoded.bytes += part.length;
-        } while (taken < keys.size());
+        } while (encodedKeys < keys.size());
         return encoded;
     }
 }

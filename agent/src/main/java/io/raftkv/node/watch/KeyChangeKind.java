@@ -14,15 +14,15 @@ public enum KeyChangeKind {
     /** Deleted because its session ended. */
     SESSION_ENDED;
 
-    static KeyChangeKind of(AppliedKeyChange step) {
-        if (step.cause() != null) {
-            return step.cause() == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
+    static KeyChangeKind of(AppliedKeyChange appliedKeyChange) {
+        if (appliedKeyChange.cause() != null) {
+            return appliedKeyChange.cause() == ExpiryCause.EXPIRED ? EXPIRED : SESSION_ENDED;
         }
-        return step.value() == null ? DELETE : of(step.value());
+        return appliedKeyChange.value() == null ? DELETE : of(appliedKeyChange.value());
     }
 
     static KeyChangeKind of(Bytes value) {
-        return value.length() > KeyChangeEvent.VALUE_BYTES_MAX ? OMITTED : PUT;
+        return value.length() > KeyChangeEvent.MAX_VALUE_BYTES ? OMITTED : PUT;
     }
 
     public boolean isPut() {

@@ -8,20 +8,20 @@ import java.util.concurrent.CompletableFuture;
 /** What watches need of their node. Nothing here waits; futures fail with {@link ApiException}. */
 public interface WatchBackend {
     /** Why the node does not serve; empty while it does. */
-    Optional<ApiException> refusal();
+    Optional<ApiException> rejection();
 
-    boolean leads();
+    boolean isLeader();
 
     /** A ReadIndex round: completes when this node has applied all that was acknowledged before the call. */
-    CompletableFuture<?> confirm();
+    CompletableFuture<?> awaitReadIndex();
 
     /**
      * Makes the leader send a heartbeat now. May fail with anything.
      *
      * @return its commit index, when this node has applied that
      */
-    CompletableFuture<Long> promptLeader();
+    CompletableFuture<Long> pollCommitIndex();
 
     /** The keys of a range as this node has them now; it stops after so many keys or bytes. */
-    CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax);
+    CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int maxKeys, long maxBytes);
 }

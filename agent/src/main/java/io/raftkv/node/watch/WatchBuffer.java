@@ -19,9 +19,9 @@ import java.util.function.Predicate;
  */
 final class WatchBuffer {
     /** Holds the longest key with the longest value that is kept, and a mark's distance, with room to spare. */
-    static final int BYTES_MIN = 256 << 10;
+    static final int MIN_BYTES = 256 << 10;
 
-    private static final int MARK_EVERY_BYTES = 4 << 10;
+    private static final int MARK_INTERVAL_BYTES = 4 << 10;
     private static final int HEADER_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES + 1;
     private static final KeyChangeKind[] KINDS = KeyChangeKind.values();
 
@@ -38,7 +38,7 @@ final class WatchBuffer {
     private final long[] markOffsets;
     private final long[] markRevisions;
     private int firstMark;
-    private int marks;
+    private int markCount;
 
     /** Bytes before this offset may be overwritten. */
     private volatile long tail;
@@ -50,11 +50,11 @@ final class WatchBuffer {
 
     /** @param revision of the state now */
     WatchBuffer(int bytes, long revision) {
-        Check.argument(bytes >= BYTES_MIN, "a history of %s bytes is too small", bytes);
+        Check.argument(bytes >= MIN_BYTES, "a history of %s bytes is too small", bytes);
         ring = new byte[bytes];
-        markOffsets = new long[bytes / MARK_EVERY_BYTES + 2];
+        markOffsets = new long[bytes / MARK_INTERVAL_BYTES + 2];
         markRevisions = new long[markOffsets.length];
-        startOver(revision);
+        reset(revision);
     }
 
     /** The lowest revision after which all changes are known. */
@@ -68,8 +68,8 @@ final class WatchBuffer {
     }
 
     /** Forgets everything: the state has this revision now, and how it came to it is not known. */
-    synchronized void startOver(long revision) {
-        marks = 0;
+    synchronized void reset(long revision) {
+        markCount = 0;
         lastRevision = revision;
         mark();
         tail = written;
@@ -81,7 +81,7 @@ final class WatchBuffer {
     /** @param revision of the state after these changes; those of the system space count too */
     void append(AppliedChanges trail, long revision, long nowNanos) {
         if (trail.after() != newest) {
-            startOver(trail.after());
+            reset(trail.after());
         }
         List<AppliedKeyChange> steps = trail.steps();
         int commandEnd = 0;
@@ -96,37 +96,40 @@ final class WatchBuffer {
         newest = revision;
     }
 
-    private void write(AppliedKeyChange step, long bookmark, long nowNanos) {
-        KeyChangeKind kind = KeyChangeKind.of(step);
-        byte[] key = step.key().unsafeArray();
-        byte[] value = (kind == KeyChangeKind.PUT ? step.value() : Bytes.EMPTY).unsafeArray();
-        if (written - lastMarked >= MARK_EVERY_BYTES) {
+    private void write(AppliedKeyChange appliedKeyChange, long bookmark, long nowNanos) {
+        KeyChangeKind kind = KeyChangeKind.of(appliedKeyChange);
+        byte[] key = appliedKeyChange.key().unsafeArray();
+        byte[] value = (kind == KeyChangeKind.PUT ? appliedKeyChange.value() : Bytes.EMPTY).unsafeArray();
+        if (written - lastMarked >= MARK_INTERVAL_BYTES) {
             mark();
         }
         long needed = written + HEADER_BYTES + key.length + value.length - ring.length;
         if (needed > tail) {
-            forgetBefore(needed);
+            evictBefore(needed);
         }
         header.clear();
-        header.putLong(step.revision()).putInt(key.length).putInt(value.length);
-        header.putLong(step.previous()).putLong(bookmark).putLong(nowNanos).put((byte) kind.ordinal());
+        header.putLong(appliedKeyChange.revision()).putInt(key.length).putInt(value.length);
+        header.putLong(appliedKeyChange.previous())
+                .putLong(bookmark)
+                .putLong(nowNanos)
+                .put((byte) kind.ordinal());
         copyIn(header.array());
         copyIn(key);
         copyIn(value);
-        lastRevision = step.revision();
+        lastRevision = appliedKeyChange.revision();
     }
 
     private synchronized void mark() {
-        markOffsets[slot(marks)] = written;
-        markRevisions[slot(marks)] = lastRevision;
-        marks++;
+        markOffsets[slot(markCount)] = written;
+        markRevisions[slot(markCount)] = lastRevision;
+        markCount++;
         lastMarked = written;
     }
 
-    private synchronized void forgetBefore(long offset) {
+    private synchronized void evictBefore(long offset) {
         while (markOffsets[firstMark] < offset) {
             firstMark = slot(1);
-            marks--;
+            markCount--;
         }
         oldest = markRevisions[firstMark];
         tail = markOffsets[firstMark];
@@ -155,7 +158,7 @@ final class WatchBuffer {
      * @param upTo at most what {@link #newest} has said
      * @return false if some of them are forgotten; those that were visited are right, but not all
      */
-    boolean read(long after, long upTo, Predicate<Bytes> wanted, Predicate<KeyChangeEvent> visitor) {
+    boolean read(long after, long upTo, Predicate<Bytes> keyFilter, Predicate<KeyChangeEvent> visitor) {
         long limit = end;
         long offset = offsetOf(after);
         if (offset < 0) {
@@ -181,7 +184,7 @@ final class WatchBuffer {
             if (!copyOut(keyOffset, key.unsafeArray())) {
                 return false;
             }
-            if (wanted.test(key)) {
+            if (keyFilter.test(key)) {
                 Bytes value = Bytes.wrap(new byte[valueBytes]);
                 if (!copyOut(keyOffset + keyBytes, value.unsafeArray())) {
                     return false;
@@ -208,7 +211,7 @@ final class WatchBuffer {
             return -1;
         }
         int low = 0;
-        int high = marks - 1;
+        int high = markCount - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             if (markRevisions[slot(middle)] <= after) {

@@ -24,26 +24,27 @@ import org.slf4j.LoggerFactory;
  * was busy meanwhile reads the history by itself later, from its position. Used by the thread of {@link WatchHub} alone.
  */
 final class WatchDispatcher {
-    static final WatchTermination REVOKED = new WatchTermination(ErrorCode.UNAUTHENTICATED, AuthException.NOT_VALID);
+    static final WatchTermination REVOKED =
+            new WatchTermination(ErrorCode.UNAUTHENTICATED, AuthException.INVALID_TOKEN);
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchDispatcher.class);
     /** For so long watchers that are behind are served, before the next changes get their turn. */
-    private static final long CATCHING_UP_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long CATCH_UP_BUDGET_NANOS = Duration.ofMillis(1).toNanos();
     /** New changes kept for their topics in one turn. Ranges may overlap, so the history does not bound these. */
-    private static final int AT_HAND_MAX = 100_000;
+    private static final int MAX_CACHED_CHANGES = 100_000;
 
-    private final WatchBuffer history;
+    private final WatchBuffer buffer;
     private final LongSupplier nanoClock;
-    private final long heldBytesMax;
-    private final WatchIndex topics = new WatchIndex();
-    private final InitialStateLoader contents;
+    private final long maxHeldBytes;
+    private final WatchIndex watchIndex = new WatchIndex();
+    private final InitialStateLoader initialStateLoader;
     /** Holds each watcher at most once, so {@code watch.max_streams} bounds it. */
-    private final Queue<Watcher> due = new ArrayDeque<>();
+    private final Queue<Watcher> readyQueue = new ArrayDeque<>();
     /** What was encoded in this turn. */
     private final Map<Cursor, EncodedResponse> prepared = new HashMap<>();
 
     /** Up to this revision, the topics know of their changes. Never in the middle of a command. */
-    private long handedOut;
+    private long dispatchedRevision;
 
     private long heldBytes;
 
@@ -55,36 +56,36 @@ final class WatchDispatcher {
     /** The new changes of one topic. */
     private static final class TopicChanges {
         private final List<KeyChangeEvent> changes = new ArrayList<>();
-        private final long justBefore;
-        private long last;
+        private final long baseRevision;
+        private long lastRevision;
 
         TopicChanges(KeyChangeEvent first) {
-            justBefore = first.revision() - 1;
+            baseRevision = first.revision() - 1;
         }
 
-        boolean isWhole() {
-            return !changes.isEmpty() && changes.get(changes.size() - 1).revision() == last;
+        boolean isComplete() {
+            return !changes.isEmpty() && changes.get(changes.size() - 1).revision() == lastRevision;
         }
     }
 
     /** Sorts new changes by topic, as the history tells first the key of each and then the rest. */
     private final class ChangeGrouper {
-        private final Map<WatchTopic, TopicChanges> fresh = new LinkedHashMap<>();
-        private final List<WatchTopic> found = new ArrayList<>();
-        private int atHand;
+        private final Map<WatchTopic, TopicChanges> byTopic = new LinkedHashMap<>();
+        private final List<WatchTopic> matches = new ArrayList<>();
+        private int cachedCount;
 
         boolean isWatched(Bytes key) {
-            found.clear();
-            topics.find(key, found);
-            return !found.isEmpty();
+            matches.clear();
+            watchIndex.find(key, matches);
+            return !matches.isEmpty();
         }
 
         boolean add(KeyChangeEvent change) {
-            for (WatchTopic topic : found) {
-                TopicChanges ofTopic = fresh.computeIfAbsent(topic, first -> new TopicChanges(change));
-                ofTopic.last = change.revision();
-                if (atHand < AT_HAND_MAX) {
-                    atHand++;
+            for (WatchTopic topic : matches) {
+                TopicChanges ofTopic = byTopic.computeIfAbsent(topic, first -> new TopicChanges(change));
+                ofTopic.lastRevision = change.revision();
+                if (cachedCount < MAX_CACHED_CHANGES) {
+                    cachedCount++;
                     ofTopic.changes.add(change);
                 }
             }
@@ -92,59 +93,59 @@ final class WatchDispatcher {
         }
     }
 
-    /** @param heldBytesMax for writes under way, and as much again for contents */
+    /** @param maxHeldBytes for writes under way, and as much again for contents */
     WatchDispatcher(
-            WatchBuffer history, WatchBackend node, Executor thread, LongSupplier nanoClock, long heldBytesMax) {
-        this.history = history;
+            WatchBuffer buffer, WatchBackend node, Executor executor, LongSupplier nanoClock, long maxHeldBytes) {
+        this.buffer = buffer;
         this.nanoClock = nanoClock;
-        this.heldBytesMax = heldBytesMax;
-        this.contents = new InitialStateLoader(node, thread, heldBytesMax, this::loaded);
+        this.maxHeldBytes = maxHeldBytes;
+        this.initialStateLoader = new InitialStateLoader(node, executor, maxHeldBytes, this::onLoaded);
     }
 
     /** The watcher's first round is confirmed. */
     void begin(Watcher watcher) {
         WatchRequest request = watcher.request;
-        if (topics.all().isEmpty()) {
-            handedOut = history.newest();
+        if (watchIndex.all().isEmpty()) {
+            dispatchedRevision = buffer.newest();
         }
-        watcher.topic = topics.join(request.subject().range(), watcher, handedOut);
+        watcher.topic = watchIndex.add(request.subject().range(), watcher, dispatchedRevision);
         watcher.stage = WatcherStage.FOLLOWING;
-        long newest = history.newest();
+        long newest = buffer.newest();
         watcher.position = request.after().orElse(newest);
-        boolean inReach = watcher.position >= history.oldest() && watcher.position <= newest;
-        if (!inReach || (request.initial() && request.after().isEmpty())) {
-            lost(watcher);
+        boolean buffered = watcher.position >= buffer.oldest() && watcher.position <= newest;
+        if (!buffered || (request.initial() && request.after().isEmpty())) {
+            handleCompacted(watcher);
         } else {
-            watcher.owedBookmark = request.patience().isEmpty();
-            queue(watcher);
+            watcher.bookmarkPending = request.patience().isEmpty();
+            enqueue(watcher);
         }
     }
 
     /** A round has confirmed that this node misses nothing. */
-    void oweBookmark(Watcher watcher) {
-        watcher.owedBookmark = true;
-        queue(watcher);
+    void scheduleBookmark(Watcher watcher) {
+        watcher.bookmarkPending = true;
+        enqueue(watcher);
     }
 
     /** The write under way has left. */
-    void sent(Watcher watcher) {
+    void onSent(Watcher watcher) {
         heldBytes -= watcher.writingBytes;
         watcher.writingBytes = 0;
         watcher.writing = false;
-        if (watcher.content != null && watcher.nextPart == watcher.content.parts.size()) {
-            contents.release(watcher);
+        if (watcher.initialState != null && watcher.nextPart == watcher.initialState.parts.size()) {
+            initialStateLoader.release(watcher);
         }
-        if (watcher.awaited) {
-            queue(watcher);
+        if (watcher.wakeAfterWrite) {
+            enqueue(watcher);
         }
     }
 
-    void end(Watcher watcher, WatchTermination why) {
+    void end(Watcher watcher, WatchTermination reason) {
         if (watcher.isLive()) {
             leave(watcher);
             watcher.stage = WatcherStage.ENDING;
-            watcher.ending = why;
-            queue(watcher);
+            watcher.watchTermination = reason;
+            enqueue(watcher);
         }
     }
 
@@ -152,20 +153,21 @@ final class WatchDispatcher {
      * Ends a watch that is to go on elsewhere. The last bookmark of a quiet one is up to 15 seconds old, which a busy
      * node's history does not reach, so it gets a new one.
      */
-    void sendAway(Watcher watcher, WatchTermination why) {
+    void endWithBookmark(Watcher watcher, WatchTermination reason) {
         Long bookmark = null;
-        boolean upToDate = watcher.stage == WatcherStage.FOLLOWING && watcher.content == null && !watcher.isBehind();
+        boolean upToDate =
+                watcher.stage == WatcherStage.FOLLOWING && watcher.initialState == null && !watcher.isBehind();
         // One that is owed has to cover its round, which what was handed out may not do yet.
-        if (upToDate && !watcher.owedBookmark) {
-            watcher.passQuietly(handedOut);
+        if (upToDate && !watcher.bookmarkPending) {
+            watcher.advanceIfCaughtUp(dispatchedRevision);
             bookmark = watcher.position;
         }
-        end(watcher, new WatchTermination(why.code(), why.message(), null, bookmark));
+        end(watcher, new WatchTermination(reason.code(), reason.message(), null, bookmark));
     }
 
     void close(Watcher watcher) {
         leave(watcher);
-        contents.release(watcher);
+        initialStateLoader.release(watcher);
         heldBytes -= watcher.writingBytes;
         watcher.writingBytes = 0;
         watcher.stage = WatcherStage.CLOSED;
@@ -173,146 +175,149 @@ final class WatchDispatcher {
 
     private void leave(Watcher watcher) {
         if (watcher.topic != null) {
-            topics.leave(watcher.topic, watcher);
+            watchIndex.remove(watcher.topic, watcher);
             watcher.topic = null;
         }
     }
 
     /** Whether some watchers wait because too much is on its way to others. */
-    boolean isShortOfMemory() {
-        return (heldBytes >= heldBytesMax && !due.isEmpty()) || contents.isShortOfMemory();
+    boolean isBlockedOnMemory() {
+        return (heldBytes >= maxHeldBytes && !readyQueue.isEmpty()) || initialStateLoader.isBlockedOnMemory();
     }
 
     /** Sends what is due. @return whether more could be sent at once */
     boolean deliver() {
-        handOut();
-        long until = nanoClock.getAsLong() + CATCHING_UP_NANOS;
-        while (!due.isEmpty() && heldBytes < heldBytesMax && nanoClock.getAsLong() - until < 0) {
-            Watcher watcher = due.remove();
+        dispatch();
+        long until = nanoClock.getAsLong() + CATCH_UP_BUDGET_NANOS;
+        while (!readyQueue.isEmpty() && heldBytes < maxHeldBytes && nanoClock.getAsLong() - until < 0) {
+            Watcher watcher = readyQueue.remove();
             watcher.queued = false;
             serve(watcher, List.of());
         }
         prepared.clear();
-        contents.read();
-        return !due.isEmpty() && heldBytes < heldBytesMax;
+        initialStateLoader.read();
+        return !readyQueue.isEmpty() && heldBytes < maxHeldBytes;
     }
 
-    private void handOut() {
-        long newest = history.newest();
-        if (newest == handedOut || topics.all().isEmpty()) {
+    private void dispatch() {
+        long newest = buffer.newest();
+        if (newest == dispatchedRevision || watchIndex.all().isEmpty()) {
             return;
         }
-        ChangeGrouper sorting = new ChangeGrouper();
-        boolean whole = history.read(handedOut, newest, sorting::isWatched, sorting::add);
-        long before = handedOut;
-        handedOut = newest;
-        if (whole) {
-            sorting.fresh.forEach(this::handOut);
+        ChangeGrouper changeGrouper = new ChangeGrouper();
+        boolean complete = buffer.read(dispatchedRevision, newest, changeGrouper::isWatched, changeGrouper::add);
+        long before = dispatchedRevision;
+        dispatchedRevision = newest;
+        if (complete) {
+            changeGrouper.byTopic.forEach(this::dispatch);
             return;
         }
         // Anything may have changed. Each watcher finds out by itself whether the history still reaches it.
-        for (WatchTopic topic : topics.all()) {
+        for (WatchTopic topic : watchIndex.all()) {
             for (Watcher watcher : topic.watchers) {
-                watcher.passQuietly(before);
-                queue(watcher);
+                watcher.advanceIfCaughtUp(before);
+                enqueue(watcher);
             }
             topic.lastChange = newest;
         }
     }
 
-    private void handOut(WatchTopic topic, TopicChanges fresh) {
+    private void dispatch(WatchTopic topic, TopicChanges topicChanges) {
         List<Watcher> watchers = List.copyOf(topic.watchers);
-        watchers.forEach(watcher -> watcher.passQuietly(fresh.justBefore));
-        topic.lastChange = fresh.last;
+        watchers.forEach(watcher -> watcher.advanceIfCaughtUp(topicChanges.baseRevision));
+        topic.lastChange = topicChanges.lastRevision;
         for (Watcher watcher : watchers) {
-            if (watcher.position == fresh.justBefore && fresh.isWhole() && heldBytes < heldBytesMax) {
-                serve(watcher, fresh.changes);
+            if (watcher.position == topicChanges.baseRevision
+                    && topicChanges.isComplete()
+                    && heldBytes < maxHeldBytes) {
+                serve(watcher, topicChanges.changes);
             } else {
-                queue(watcher);
+                enqueue(watcher);
             }
         }
     }
 
-    private void queue(Watcher watcher) {
+    private void enqueue(Watcher watcher) {
         if (watcher.writing) {
-            watcher.awaited = true;
+            watcher.wakeAfterWrite = true;
         } else if (!watcher.queued) {
             watcher.queued = true;
-            due.add(watcher);
+            readyQueue.add(watcher);
         }
     }
 
-    /** @param atHand all its changes after its position; empty if they have to be read */
-    private void serve(Watcher watcher, List<KeyChangeEvent> atHand) {
+    /** @param cached all its changes after its position; empty if they have to be read */
+    private void serve(Watcher watcher, List<KeyChangeEvent> cached) {
         if (watcher.writing) {
-            watcher.awaited = true;
+            watcher.wakeAfterWrite = true;
         } else if (watcher.stage == WatcherStage.ENDING) {
             watcher.stage = WatcherStage.ENDED;
             beginWrite(watcher, 0, false);
-            watcher.receiver.end(watcher.ending, watcher.subscription);
+            watcher.watchSink.end(watcher.watchTermination, watcher.subscription);
         } else if (watcher.stage == WatcherStage.FOLLOWING) {
             try {
-                follow(watcher, atHand);
+                sendNext(watcher, cached);
             } catch (ApiException tooLarge) {
-                end(watcher, endingOf(tooLarge));
+                end(watcher, terminationFor(tooLarge));
             }
         }
     }
 
-    private void follow(Watcher watcher, List<KeyChangeEvent> atHand) {
-        if (!watcher.receiver.isAllowed()) {
+    private void sendNext(Watcher watcher, List<KeyChangeEvent> cached) {
+        if (!watcher.watchSink.isAuthorized()) {
             end(watcher, REVOKED);
-        } else if (watcher.content != null) {
-            byte[] part = watcher.content.parts.get(watcher.nextPart++);
+        } else if (watcher.initialState != null) {
+            byte[] part = watcher.initialState.parts.get(watcher.nextPart++);
             beginWrite(watcher, 0, true);
-            watcher.receiver.send(new WatchDelivery(part, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new WatchDelivery(part, 0, 0), watcher.subscription);
         } else if (watcher.isBehind()) {
-            sendChanges(watcher, atHand);
-        } else if (watcher.owedBookmark) {
-            watcher.owedBookmark = false;
-            watcher.passQuietly(handedOut);
+            sendChanges(watcher, cached);
+        } else if (watcher.bookmarkPending) {
+            watcher.bookmarkPending = false;
+            watcher.advanceIfCaughtUp(dispatchedRevision);
             byte[] bookmark = watcher.request
                     .subject()
                     .encode(new WatchResponse(false, List.of(), Optional.of(watcher.position)));
             beginWrite(watcher, 0, false);
-            watcher.receiver.send(new WatchDelivery(bookmark, 0, 0), watcher.subscription);
+            watcher.watchSink.send(new WatchDelivery(bookmark, 0, 0), watcher.subscription);
         }
     }
 
-    private void sendChanges(Watcher watcher, List<KeyChangeEvent> atHand) {
+    private void sendChanges(Watcher watcher, List<KeyChangeEvent> cached) {
         EncodedResponse next = prepared.computeIfAbsent(
                 new Cursor(watcher.request.subject(), watcher.position),
-                place -> prepare(place, watcher.topic, atHand));
+                cursor -> prepare(cursor, watcher.topic, cached));
         if (next == null) {
-            lost(watcher);
+            handleCompacted(watcher);
             return;
         }
         watcher.position = next.position();
         List<KeyChangeEvent> changes = next.news().changes();
         if (changes.isEmpty()) {
-            follow(watcher, List.of());
+            sendNext(watcher, List.of());
             return;
         }
         long committed = changes.get(0).committedNanos();
         long dueNanos = committed - watcher.openedNanos > 0 ? committed : watcher.openedNanos;
-        beginWrite(watcher, next.bytes().length, watcher.isBehind() || watcher.owedBookmark);
-        watcher.receiver.send(new WatchDelivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
+        beginWrite(watcher, next.bytes().length, watcher.isBehind() || watcher.bookmarkPending);
+        watcher.watchSink.send(new WatchDelivery(next.bytes(), changes.size(), dueNanos), watcher.subscription);
     }
 
     /** @return {@code null} if the history has moved past that place */
-    private EncodedResponse prepare(Cursor place, WatchTopic topic, List<KeyChangeEvent> atHand) {
-        EventBatch portion = new EventBatch(place.subject());
-        for (KeyChangeEvent change : atHand) {
-            if (!portion.add(change)) {
+    private EncodedResponse prepare(Cursor cursor, WatchTopic topic, List<KeyChangeEvent> cached) {
+        EventBatch eventBatch = new EventBatch(cursor.subject());
+        for (KeyChangeEvent change : cached) {
+            if (!eventBatch.add(change)) {
                 break;
             }
         }
-        if (atHand.isEmpty()
-                && !history.read(place.position(), topic.lastChange, topic.range::contains, portion::add)) {
+        if (cached.isEmpty()
+                && !buffer.read(cursor.position(), topic.lastChange, topic.range::contains, eventBatch::add)) {
             return null;
         }
-        WatchResponse news = portion.news(handedOut);
-        return new EncodedResponse(news, place.subject().encode(news), portion.reaches(handedOut));
+        WatchResponse watchResponse = eventBatch.toResponse(dispatchedRevision);
+        return new EncodedResponse(
+                watchResponse, cursor.subject().encode(watchResponse), eventBatch.coveredRevision(dispatchedRevision));
     }
 
     /** @param more whether it has more to get after this */
@@ -322,15 +327,15 @@ final class WatchDispatcher {
         watcher.writing = true;
         watcher.writingSinceNanos = nanoClock.getAsLong();
         // Near the bound, others wait for the memory that this write holds.
-        watcher.awaited = more || heldBytes >= heldBytesMax / 2;
+        watcher.wakeAfterWrite = more || heldBytes >= maxHeldBytes / 2;
     }
 
     /** The history cannot tell this watcher what happened after its position. */
-    private void lost(Watcher watcher) {
+    private void handleCompacted(Watcher watcher) {
         if (watcher.request.initial()) {
             watcher.stage = WatcherStage.LOADING;
             watcher.loadingSinceNanos = nanoClock.getAsLong();
-            contents.ask(watcher);
+            initialStateLoader.enqueue(watcher);
             return;
         }
         end(
@@ -339,23 +344,23 @@ final class WatchDispatcher {
                         ErrorCode.COMPACTED,
                         "this node cannot determine what changed after revision " + watcher.position
                                 + ": read the keys again, or watch with initial=true",
-                        history.oldest(),
+                        buffer.oldest(),
                         null));
     }
 
-    private void loaded(Watcher watcher, Throwable failure) {
+    private void onLoaded(Watcher watcher, Throwable failure) {
         if (failure == null) {
             watcher.stage = WatcherStage.FOLLOWING;
-            queue(watcher);
+            enqueue(watcher);
         } else {
-            end(watcher, endingOf(failure));
+            end(watcher, terminationFor(failure));
         }
     }
 
-    static WatchTermination endingOf(Throwable failure) {
+    static WatchTermination terminationFor(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof ApiException known) {
-            return new WatchTermination(known.code(), known.getMessage());
+        if (cause instanceof ApiException apiError) {
+            return new WatchTermination(apiError.code(), apiError.getMessage());
         }
         LOG.error("watch failed", cause);
         return new WatchTermination(

@@ -17,85 +17,85 @@ import java.util.function.LongSupplier;
  */
 public final class WatchHub implements AutoCloseable {
     /** Longer than the watchers of a drained node take to end. */
-    private static final Duration FAREWELL = Duration.ofSeconds(3);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
-    private final WatchBuffer history;
+    private final WatchBuffer buffer;
     private final WatchBackend node;
     private final LongSupplier nanoClock;
-    private final WatcherRegistry watchers;
-    private final CommitIndexPoller prompt;
+    private final WatcherRegistry watcherRegistry;
+    private final CommitIndexPoller commitPoller;
     /** Holds a few events for each watcher, so {@code watch.max_streams} bounds it. */
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
-    private final Thread thread = DaemonThreads.of("raftkv-watch", this::run);
+    private final Thread thread = DaemonThreads.create("raftkv-watch", this::run);
     private boolean started;
-    private volatile boolean watched;
+    private volatile boolean hasWatchers;
     private volatile boolean closed;
     /** Of the thread alone: completed when no watcher is left. */
-    private CompletableFuture<Boolean> farewell;
+    private CompletableFuture<Boolean> allEnded;
 
     /** @param revision of the state now; the node is not asked anything before the first watcher comes */
     public WatchHub(WatchBackend node, long revision, WatchLimits limits) {
         this(node, revision, limits, System::nanoTime);
     }
 
-    /** With a clock of its own, for who calls {@link #enter} and {@link #turn} in place of the thread. */
+    /** With a clock of its own, for who calls {@link #register} and {@link #runOnce} in place of the thread. */
     WatchHub(WatchBackend node, long revision, WatchLimits limits, LongSupplier nanoClock) {
-        this.history = new WatchBuffer(Math.max(WatchBuffer.BYTES_MIN, limits.historyBytes()), revision);
+        this.buffer = new WatchBuffer(Math.max(WatchBuffer.MIN_BYTES, limits.historyBytes()), revision);
         this.node = node;
         this.nanoClock = nanoClock;
-        this.watchers = new WatcherRegistry(history, node, this::tell, nanoClock, limits);
-        this.prompt = new CommitIndexPoller(node, this::tell, nanoClock);
+        this.watcherRegistry = new WatcherRegistry(buffer, node, this::post, nanoClock, limits);
+        this.commitPoller = new CommitIndexPoller(node, this::post, nanoClock);
     }
 
     /** Entries were applied. Called by the apply thread, when reads show their effect already. */
-    public void applied(AppliedChanges trail, StateHeader header) {
-        history.append(trail, header.revision(), nanoClock.getAsLong());
-        prompt.applied(header.applied().index());
-        if (watched) {
+    public void onApplied(AppliedChanges trail, StateHeader header) {
+        buffer.append(trail, header.revision(), nanoClock.getAsLong());
+        commitPoller.applied(header.applied().index());
+        if (hasWatchers) {
             LockSupport.unpark(thread);
         }
     }
 
     /** A snapshot took the place of the state. Called by the apply thread. */
-    public void replaced(StateHeader header) {
-        history.startOver(header.revision());
-        prompt.applied(header.applied().index());
-        if (watched) {
+    public void onStateReplaced(StateHeader header) {
+        buffer.reset(header.revision());
+        commitPoller.applied(header.applied().index());
+        if (hasWatchers) {
             LockSupport.unpark(thread);
         }
     }
 
     /** The log ends at this index now. Called by the thread that appends. */
-    public void appended(long index) {
-        if (watched && !node.leads()) {
-            prompt.appended(index);
+    public void onAppended(long index) {
+        if (hasWatchers && !node.isLeader()) {
+            commitPoller.appended(index);
             LockSupport.unpark(thread);
         }
     }
 
     /** A read that begins after this call shows every change up to this revision. */
     public long revision() {
-        return history.newest();
+        return buffer.newest();
     }
 
     /** How many revisions a watch can reach back. */
-    public long historyRevisions() {
-        return Math.max(0, history.newest() - history.oldest());
+    public long bufferedRevisions() {
+        return Math.max(0, buffer.newest() - buffer.oldest());
     }
 
     /** Begins a watch. The receiver hears of it in any case, perhaps before this returns. */
-    public WatchSubscription open(WatchRequest request, WatchSink receiver) {
+    public WatchSubscription open(WatchRequest request, WatchSink watchSink) {
         start();
-        return enter(request, receiver);
+        return register(request, watchSink);
     }
 
-    WatchSubscription enter(WatchRequest request, WatchSink receiver) {
-        Handle handle = new Handle(request, receiver);
-        tell(() -> {
+    WatchSubscription register(WatchRequest request, WatchSink watchSink) {
+        Handle handle = new Handle(request, watchSink);
+        post(() -> {
             // Before the watcher looks at the history, or a change in between would wake nobody.
-            watched = true;
-            watchers.open(handle.watcher);
+            hasWatchers = true;
+            watcherRegistry.open(handle.watcher);
         });
         return handle;
     }
@@ -109,14 +109,14 @@ public final class WatchHub implements AutoCloseable {
 
     /** Waits until the watchers of a node that serves no more were told so, and disconnects those who do not listen. */
     public void awaitEnded() {
-        if (!watched) {
+        if (!hasWatchers) {
             return;
         }
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        tell(() -> farewell = ended);
-        if (!ended.completeOnTimeout(false, FAREWELL.toMillis(), TimeUnit.MILLISECONDS)
+        post(() -> allEnded = ended);
+        if (!ended.completeOnTimeout(false, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
-            tell(watchers::disconnectAll);
+            post(watcherRegistry::disconnectAll);
         }
     }
 
@@ -126,19 +126,19 @@ public final class WatchHub implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    private void tell(Runnable event) {
+    private void post(Runnable event) {
         inbox.add(event);
         LockSupport.unpark(thread);
     }
 
     private void run() {
         while (!closed) {
-            long restNanos = turn();
+            long idleNanos = runOnce();
             if (!inbox.isEmpty()) {
                 continue;
             }
-            if (watched) {
-                LockSupport.parkNanos(this, restNanos);
+            if (hasWatchers) {
+                LockSupport.parkNanos(this, idleNanos);
             } else {
                 LockSupport.park(this);
             }
@@ -146,48 +146,48 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /** Does all that is due. @return for how many nanoseconds nothing more will be */
-    long turn() {
+    long runOnce() {
         try {
             for (Runnable event = inbox.poll(); event != null; event = inbox.poll()) {
                 event.run();
             }
-            long restNanos = watchers.work();
-            watched = !watchers.isEmpty();
-            if (!watched && farewell != null) {
-                farewell.complete(true);
+            long idleNanos = watcherRegistry.runOnce();
+            hasWatchers = !watcherRegistry.isEmpty();
+            if (!hasWatchers && allEnded != null) {
+                allEnded.complete(true);
             }
-            return watched ? Math.min(restNanos, prompt.look()) : restNanos;
+            return hasWatchers ? Math.min(idleNanos, commitPoller.poll()) : idleNanos;
         } catch (RuntimeException defect) {
             // Somebody may have missed a change. Clients continue from their bookmarks; the keys are not concerned.
-            watchers.endAll(WatchDispatcher.endingOf(defect));
-            return WatcherRegistry.LOOK_NANOS;
+            watcherRegistry.endAll(WatchDispatcher.terminationFor(defect));
+            return WatcherRegistry.CHECK_INTERVAL_NANOS;
         }
     }
 
     private final class Handle implements WatchSubscription {
         private final Watcher watcher;
 
-        Handle(WatchRequest request, WatchSink receiver) {
-            watcher = new Watcher(request, receiver, this, nanoClock.getAsLong());
+        Handle(WatchRequest request, WatchSink watchSink) {
+            watcher = new Watcher(request, watchSink, this, nanoClock.getAsLong());
         }
 
         /** Most writes have nothing behind them; the thread learns of those when it wakes up anyway. */
         @Override
         public void sent() {
-            inbox.add(() -> watchers.sent(watcher));
-            if (watcher.awaited) {
+            inbox.add(() -> watcherRegistry.onSent(watcher));
+            if (watcher.wakeAfterWrite) {
                 LockSupport.unpark(thread);
             }
         }
 
         @Override
-        public void hurry() {
-            tell(() -> watchers.hurry(watcher));
+        public void requestBookmark() {
+            post(() -> watcherRegistry.requestBookmark(watcher));
         }
 
         @Override
         public void close() {
-            tell(() -> watchers.close(watcher));
+            post(() -> watcherRegistry.close(watcher));
         }
     }
 }

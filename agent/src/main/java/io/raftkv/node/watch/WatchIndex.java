@@ -20,40 +20,40 @@ final class WatchIndex {
     private final Map<Bytes, WatchTopic> byKey = new HashMap<>();
     private final Map<Bytes, List<WatchTopic>> byPrefix = new HashMap<>();
     /** How many topics have a prefix of each length. */
-    private final SortedMap<Integer, Integer> lengths = new TreeMap<>();
+    private final SortedMap<Integer, Integer> prefixLengths = new TreeMap<>();
 
     /** @param revision up to which changes were handed out */
-    WatchTopic join(KeyRange range, Watcher watcher, long revision) {
+    WatchTopic add(KeyRange range, Watcher watcher, long revision) {
         WatchTopic topic = all.get(range);
         if (topic == null) {
             topic = new WatchTopic(range, revision);
             all.put(range, topic);
-            if (isOneKey(range)) {
+            if (isSingleKey(range)) {
                 byKey.put(range.start(), topic);
             } else {
                 Bytes prefix = prefixOf(range);
                 byPrefix.computeIfAbsent(prefix, unseen -> new ArrayList<>(1)).add(topic);
-                lengths.merge(prefix.length(), 1, Integer::sum);
+                prefixLengths.merge(prefix.length(), 1, Integer::sum);
             }
         }
         topic.watchers.add(watcher);
         return topic;
     }
 
-    void leave(WatchTopic topic, Watcher watcher) {
+    void remove(WatchTopic topic, Watcher watcher) {
         topic.watchers.remove(watcher);
         if (!topic.watchers.isEmpty()) {
             return;
         }
         all.remove(topic.range);
-        if (isOneKey(topic.range)) {
+        if (isSingleKey(topic.range)) {
             byKey.remove(topic.range.start());
             return;
         }
         Bytes prefix = prefixOf(topic.range);
         byPrefix.get(prefix).remove(topic);
         byPrefix.remove(prefix, List.of());
-        lengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
+        prefixLengths.compute(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
     }
 
     Collection<WatchTopic> all() {
@@ -61,24 +61,24 @@ final class WatchIndex {
     }
 
     /** Adds those that hold this key. */
-    void find(Bytes key, List<WatchTopic> found) {
+    void find(Bytes key, List<WatchTopic> matches) {
         WatchTopic exact = byKey.get(key);
         if (exact != null) {
-            found.add(exact);
+            matches.add(exact);
         }
-        for (int length : lengths.keySet()) {
+        for (int length : prefixLengths.keySet()) {
             if (length > key.length()) {
                 break;
             }
-            for (WatchTopic topic : byPrefix.getOrDefault(first(key, length), List.of())) {
+            for (WatchTopic topic : byPrefix.getOrDefault(truncate(key, length), List.of())) {
                 if (topic.range.contains(key)) {
-                    found.add(topic);
+                    matches.add(topic);
                 }
             }
         }
     }
 
-    private static boolean isOneKey(KeyRange range) {
+    private static boolean isSingleKey(KeyRange range) {
         return range.equals(KeyRange.only(range.start()));
     }
 
@@ -89,14 +89,14 @@ final class WatchIndex {
         }
         return range.end() == null
                 ? Bytes.EMPTY
-                : first(
+                : truncate(
                         start,
                         Math.max(
                                 0,
                                 Arrays.mismatch(start.unsafeArray(), range.end().unsafeArray())));
     }
 
-    private static Bytes first(Bytes key, int length) {
+    private static Bytes truncate(Bytes key, int length) {
         return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), length));
     }
 }

@@ -6,7 +6,7 @@ public interface WatchSubscription {
     void sent();
 
     /** Asks for the next bookmark now. */
-    void hurry();
+    void requestBookmark();
 
     void close();
 }

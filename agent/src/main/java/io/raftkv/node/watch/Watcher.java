@@ -4,7 +4,7 @@ package io.raftkv.node.watch;
 final class Watcher {
 
     final WatchRequest request;
-    final WatchSink receiver;
+    final WatchSink watchSink;
     final WatchSubscription subscription;
     final long openedNanos;
 
@@ -17,27 +17,27 @@ final class Watcher {
     /** When a round should prove that its silence is real. */
     long bookmarkDueNanos;
 
-    boolean awaitsRound;
-    boolean owedBookmark;
+    boolean awaitingReadIndex;
+    boolean bookmarkPending;
     boolean queued;
     long loadingSinceNanos;
 
     /** What it is being sent after a reset, and the part that comes next. */
-    EncodedInitialState content;
+    EncodedInitialState initialState;
 
     int nextPart;
-    WatchTermination ending;
+    WatchTermination watchTermination;
 
     boolean writing;
     long writingSinceNanos;
     /** What the write under way counts against the memory for deliveries. */
     int writingBytes;
     /** Whether something waits for the end of the write under way. Read by the thread that ends it. */
-    volatile boolean awaited;
+    volatile boolean wakeAfterWrite;
 
-    Watcher(WatchRequest request, WatchSink receiver, WatchSubscription subscription, long nowNanos) {
+    Watcher(WatchRequest request, WatchSink watchSink, WatchSubscription subscription, long nowNanos) {
         this.request = request;
-        this.receiver = receiver;
+        this.watchSink = watchSink;
         this.subscription = subscription;
         this.openedNanos = nowNanos;
     }
@@ -52,7 +52,7 @@ final class Watcher {
     }
 
     /** If it has all changes of its range, it has them up to this revision too. */
-    void passQuietly(long revision) {
+    void advanceIfCaughtUp(long revision) {
         if (!isBehind()) {
             position = Math.max(position, revision);
         }

@@ -16,45 +16,46 @@ import java.util.function.LongSupplier;
  * reasons for which they end. Used by the thread of {@link WatchHub} alone.
  */
 final class WatcherRegistry {
-    static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
+    static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
     /** So often a round is asked for while anybody watches, so that a node that is cut off notices it. */
-    private static final long PULSE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long PROBE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     /** The watchers of a node that is drained end in so many looks, so that not all clients return at once. */
-    private static final int DRAIN_LOOKS = 20;
+    private static final int DRAIN_STEPS = 20;
     /** In place of {@link WatchLimits#write}, while others wait for the memory that slow clients hold. */
-    private static final long HARD_PRESSED_WRITE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long LOW_MEMORY_WRITE_TIMEOUT_NANOS =
+            Duration.ofSeconds(1).toNanos();
 
-    private static final WatchTermination CUT_OFF = new WatchTermination(
+    private static final WatchTermination PARTITIONED = new WatchTermination(
             ErrorCode.NO_LEADER,
             "this node cannot confirm that it has every acknowledged write: it lags behind, or cannot"
                     + " reach the leader. Use another node");
-    private static final WatchTermination CROWDED =
+    private static final WatchTermination LOAD_TIMED_OUT =
             new WatchTermination(ErrorCode.OVERLOADED, "too many watchers are waiting for their initial content");
 
     private final WatchBackend node;
-    private final Executor thread;
+    private final Executor executor;
     private final LongSupplier nanoClock;
     private final WatchLimits limits;
-    private final WatchDispatcher deliveries;
+    private final WatchDispatcher watchDispatcher;
     private final Set<Watcher> all = new LinkedHashSet<>();
     private List<Watcher> forNextRound = new ArrayList<>();
 
-    private long nextLookNanos;
-    private int rounds;
+    private long nextCheckNanos;
+    private int roundsInFlight;
     private long confirmedNanos;
     /** When the first round began that no confirmed one has followed; {@code null} if there is none. */
-    private Long doubtSinceNanos;
+    private Long unconfirmedSinceNanos;
 
-    private int drainedPerLook;
+    private int drainBatchSize;
 
     WatcherRegistry(
-            WatchBuffer history, WatchBackend node, Executor thread, LongSupplier nanoClock, WatchLimits limits) {
+            WatchBuffer buffer, WatchBackend node, Executor executor, LongSupplier nanoClock, WatchLimits limits) {
         this.node = node;
-        this.thread = thread;
+        this.executor = executor;
         this.nanoClock = nanoClock;
         this.limits = limits;
-        this.deliveries = new WatchDispatcher(history, node, thread, nanoClock, limits.heldBytes());
-        this.nextLookNanos = nanoClock.getAsLong();
+        this.watchDispatcher = new WatchDispatcher(buffer, node, executor, nanoClock, limits.heldBytes());
+        this.nextCheckNanos = nanoClock.getAsLong();
     }
 
     boolean isEmpty() {
@@ -63,35 +64,36 @@ final class WatcherRegistry {
 
     void open(Watcher watcher) {
         if (all.isEmpty()) {
-            doubtSinceNanos = null;
+            unconfirmedSinceNanos = null;
         }
         all.add(watcher);
         watcher.bookmarkDueNanos = watcher.openedNanos
                 + watcher.request.patience().orElse(limits.bookmark()).toNanos();
-        node.refusal()
+        node.rejection()
                 .ifPresentOrElse(
-                        refusal -> deliveries.end(watcher, WatchDispatcher.endingOf(refusal)), () -> askRound(watcher));
+                        rejection -> watchDispatcher.end(watcher, WatchDispatcher.terminationFor(rejection)),
+                        () -> requestRound(watcher));
     }
 
-    void sent(Watcher watcher) {
+    void onSent(Watcher watcher) {
         if (watcher.stage != WatcherStage.CLOSED) {
             watcher.bookmarkDueNanos =
                     watcher.writingSinceNanos + limits.bookmark().toNanos();
-            deliveries.sent(watcher);
+            watchDispatcher.onSent(watcher);
         }
     }
 
-    void hurry(Watcher watcher) {
+    void requestBookmark(Watcher watcher) {
         watcher.bookmarkDueNanos = nanoClock.getAsLong();
     }
 
     void close(Watcher watcher) {
         all.remove(watcher);
-        deliveries.close(watcher);
+        watchDispatcher.close(watcher);
     }
 
-    void endAll(WatchTermination why) {
-        all.forEach(watcher -> deliveries.end(watcher, why));
+    void endAll(WatchTermination reason) {
+        all.forEach(watcher -> watchDispatcher.end(watcher, reason));
     }
 
     void disconnectAll() {
@@ -100,109 +102,110 @@ final class WatcherRegistry {
 
     private void disconnect(Watcher watcher) {
         close(watcher);
-        watcher.receiver.disconnect();
+        watcher.watchSink.disconnect();
     }
 
     /** Does what is due. @return after how many nanoseconds more will be, unless something happens before */
-    long work() {
+    long runOnce() {
         long now = nanoClock.getAsLong();
-        boolean pulse = false;
-        if (now - nextLookNanos >= 0) {
-            nextLookNanos = now + LOOK_NANOS;
-            look(now);
-            pulse = !all.isEmpty() && rounds == 0 && now - confirmedNanos >= PULSE_NANOS;
+        boolean probeDue = false;
+        if (now - nextCheckNanos >= 0) {
+            nextCheckNanos = now + CHECK_INTERVAL_NANOS;
+            check(now);
+            probeDue = !all.isEmpty() && roundsInFlight == 0 && now - confirmedNanos >= PROBE_INTERVAL_NANOS;
         }
-        if (pulse || !forNextRound.isEmpty()) {
+        if (probeDue || !forNextRound.isEmpty()) {
             beginRound(now);
         }
-        return deliveries.deliver() ? 0 : nextLookNanos - nanoClock.getAsLong();
+        return watchDispatcher.deliver() ? 0 : nextCheckNanos - nanoClock.getAsLong();
     }
 
-    private void look(long now) {
-        if (doubtSinceNanos != null && now - doubtSinceNanos >= limits.doubt().toNanos()) {
-            doubtSinceNanos = null;
-            endAll(CUT_OFF);
+    private void check(long now) {
+        if (unconfirmedSinceNanos != null
+                && now - unconfirmedSinceNanos >= limits.doubt().toNanos()) {
+            unconfirmedSinceNanos = null;
+            endAll(PARTITIONED);
         }
-        lookAtGate();
-        long writeNanos = deliveries.isShortOfMemory()
-                ? HARD_PRESSED_WRITE_NANOS
+        checkServingGate();
+        long writeNanos = watchDispatcher.isBlockedOnMemory()
+                ? LOW_MEMORY_WRITE_TIMEOUT_NANOS
                 : limits.write().toNanos();
         List<Watcher> stalled = new ArrayList<>();
         for (Watcher watcher : all) {
             if (watcher.writing && now - watcher.writingSinceNanos >= writeNanos) {
                 stalled.add(watcher);
             } else if (watcher.isLive()) {
-                look(watcher, now);
+                check(watcher, now);
             }
         }
         stalled.forEach(this::disconnect);
     }
 
-    private void look(Watcher watcher, long now) {
-        if (!watcher.receiver.isAllowed()) {
-            deliveries.end(watcher, WatchDispatcher.REVOKED);
+    private void check(Watcher watcher, long now) {
+        if (!watcher.watchSink.isAuthorized()) {
+            watchDispatcher.end(watcher, WatchDispatcher.REVOKED);
         } else if (watcher.stage == WatcherStage.LOADING) {
             if (now - watcher.loadingSinceNanos >= limits.doubt().toNanos()) {
-                deliveries.end(watcher, CROWDED);
+                watchDispatcher.end(watcher, LOAD_TIMED_OUT);
             }
         } else if (now - watcher.bookmarkDueNanos >= 0
-                && !watcher.awaitsRound
-                && !watcher.owedBookmark
+                && !watcher.awaitingReadIndex
+                && !watcher.bookmarkPending
                 && !watcher.writing) {
-            askRound(watcher);
+            requestRound(watcher);
         }
     }
 
-    private void lookAtGate() {
-        Optional<ApiException> refusal = node.refusal();
-        if (refusal.isEmpty()) {
-            drainedPerLook = 0;
+    private void checkServingGate() {
+        Optional<ApiException> rejection = node.rejection();
+        if (rejection.isEmpty()) {
+            drainBatchSize = 0;
             return;
         }
-        WatchTermination why = WatchDispatcher.endingOf(refusal.get());
-        if (why.code() != ErrorCode.DRAINING) {
-            endAll(why);
+        WatchTermination reason = WatchDispatcher.terminationFor(rejection.get());
+        if (reason.code() != ErrorCode.DRAINING) {
+            endAll(reason);
             return;
         }
-        drainedPerLook = Math.max(drainedPerLook, (all.size() + DRAIN_LOOKS - 1) / DRAIN_LOOKS);
+        drainBatchSize = Math.max(drainBatchSize, (all.size() + DRAIN_STEPS - 1) / DRAIN_STEPS);
         all.stream()
                 .filter(Watcher::isLive)
-                .limit(drainedPerLook)
+                .limit(drainBatchSize)
                 .toList()
-                .forEach(one -> deliveries.sendAway(one, why));
+                .forEach(one -> watchDispatcher.endWithBookmark(one, reason));
     }
 
-    private void askRound(Watcher watcher) {
-        watcher.awaitsRound = true;
+    private void requestRound(Watcher watcher) {
+        watcher.awaitingReadIndex = true;
         forNextRound.add(watcher);
     }
 
     /** It counts for those who asked before it began. */
     private void beginRound(long now) {
-        List<Watcher> askers = forNextRound;
+        List<Watcher> waiters = forNextRound;
         forNextRound = new ArrayList<>();
-        rounds++;
-        if (doubtSinceNanos == null) {
-            doubtSinceNanos = now;
+        roundsInFlight++;
+        if (unconfirmedSinceNanos == null) {
+            unconfirmedSinceNanos = now;
         }
-        node.confirm().whenComplete((index, failure) -> thread.execute(() -> endRound(askers, failure)));
+        node.awaitReadIndex().whenComplete((index, failure) -> executor.execute(() -> endRound(waiters, failure)));
     }
 
-    private void endRound(List<Watcher> askers, Throwable failure) {
-        rounds--;
+    private void endRound(List<Watcher> waiters, Throwable failure) {
+        roundsInFlight--;
         if (failure == null) {
             confirmedNanos = nanoClock.getAsLong();
-            doubtSinceNanos = null;
+            unconfirmedSinceNanos = null;
         }
-        for (Watcher watcher : askers) {
+        for (Watcher watcher : waiters) {
             // Who follows already asks again with the next look: an election is no reason to end.
-            watcher.awaitsRound = false;
+            watcher.awaitingReadIndex = false;
             if (watcher.stage == WatcherStage.STARTING && failure == null) {
-                deliveries.begin(watcher);
+                watchDispatcher.begin(watcher);
             } else if (watcher.stage == WatcherStage.STARTING) {
-                deliveries.end(watcher, WatchDispatcher.endingOf(failure));
+                watchDispatcher.end(watcher, WatchDispatcher.terminationFor(failure));
             } else if (watcher.stage == WatcherStage.FOLLOWING && failure == null) {
-                deliveries.oweBookmark(watcher);
+                watchDispatcher.scheduleBookmark(watcher);
             }
         }
     }

@@ -17,13 +17,13 @@ import java.util.function.Function;
  */
 public final class CommandWriter {
     private final Proposer proposer;
-    private final Function<Throwable, ApiException> failures;
+    private final Function<Throwable, ApiException> errorMapper;
     private final Duration requestTimeout;
 
-    /** @param failures what a client may conclude from a failure of the engine */
-    public CommandWriter(Proposer proposer, Function<Throwable, ApiException> failures, Duration requestTimeout) {
+    /** @param errorMapper what a client may conclude from a failure of the engine */
+    public CommandWriter(Proposer proposer, Function<Throwable, ApiException> errorMapper, Duration requestTimeout) {
         this.proposer = proposer;
-        this.failures = failures;
+        this.errorMapper = errorMapper;
         this.requestTimeout = requestTimeout;
     }
 
@@ -33,7 +33,7 @@ public final class CommandWriter {
                 .orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((result, failure) -> {
                     if (failure != null) {
-                        throw new CompletionException(failures.apply(failure));
+                        throw new CompletionException(errorMapper.apply(failure));
                     }
                     return result;
                 });
@@ -44,8 +44,8 @@ public final class CommandWriter {
         try {
             return submit(command, new RequestTrace()).join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof ApiException known) {
-                throw known;
+            if (e.getCause() instanceof ApiException apiError) {
+                throw apiError;
             }
             throw new ApiException(ErrorCode.INTERNAL, "the write failed: " + e.getCause());
         }

@@ -12,31 +12,31 @@ public final class RequestTrace implements ProposalTimingListener {
 
     private final long[] nanos = new long[RequestPhase.values().length];
     private boolean cacheHit;
-    private boolean formatsRaised;
+    private boolean formatsUpgraded;
 
     public RequestTrace() {
         Arrays.fill(nanos, -1);
     }
 
     /** Records a part; a second time for the same part adds up. */
-    public void add(RequestPhase part, long durationNanos) {
-        nanos[part.ordinal()] = Math.max(0, nanos[part.ordinal()]) + Math.max(0, durationNanos);
+    public void add(RequestPhase requestPhase, long durationNanos) {
+        nanos[requestPhase.ordinal()] = Math.max(0, nanos[requestPhase.ordinal()]) + Math.max(0, durationNanos);
     }
 
     @Override
-    public void took(long queueNanos, long gatheringNanos, long forceNanos, long commitNanos, long applyNanos) {
+    public void onTiming(long queueNanos, long batchWaitNanos, long fsyncNanos, long commitNanos, long applyNanos) {
         add(RequestPhase.QUEUE, queueNanos);
-        add(RequestPhase.BATCH_WAIT, gatheringNanos);
-        if (forceNanos >= 0) {
-            add(RequestPhase.FORCE, forceNanos);
+        add(RequestPhase.BATCH_WAIT, batchWaitNanos);
+        if (fsyncNanos >= 0) {
+            add(RequestPhase.FORCE, fsyncNanos);
         }
         add(RequestPhase.QUORUM, commitNanos);
         add(RequestPhase.APPLY, applyNanos);
     }
 
     /** Whether there was such a part. */
-    public boolean has(RequestPhase part) {
-        return nanos[part.ordinal()] >= 0;
+    public boolean has(RequestPhase requestPhase) {
+        return nanos[requestPhase.ordinal()] >= 0;
     }
 
     /** A read was answered from the cache. */
@@ -49,19 +49,19 @@ public final class RequestTrace implements ProposalTimingListener {
     }
 
     /** The request was the first in its cluster to use a time to live or a session. */
-    public void markFormatsRaised() {
-        formatsRaised = true;
+    public void markFormatsUpgraded() {
+        formatsUpgraded = true;
     }
 
-    public boolean hasRaisedFormats() {
-        return formatsRaised;
+    public boolean hasUpgradedFormats() {
+        return formatsUpgraded;
     }
 
     /** Visits the parts that occurred, in order. */
     public void forEach(ObjLongConsumer<RequestPhase> visitor) {
-        for (RequestPhase part : RequestPhase.values()) {
-            if (nanos[part.ordinal()] >= 0) {
-                visitor.accept(part, nanos[part.ordinal()]);
+        for (RequestPhase requestPhase : RequestPhase.values()) {
+            if (nanos[requestPhase.ordinal()] >= 0) {
+                visitor.accept(requestPhase, nanos[requestPhase.ordinal()]);
             }
         }
     }

@@ -24,18 +24,18 @@ import java.util.concurrent.Executor;
  * not needed: the leader itself puts the answers in order, by the number of its own request.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
-    private final DiskOperationTracker diskOperations;
+    private final DiskOperationTracker diskOperationTracker;
     private LogManager log;
 
     /** @param executor with one thread, because requests must be handled in the order in which they were sent */
-    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperations) {
+    AppendEntriesProcessor(Executor executor, DiskOperationTracker diskOperationTracker) {
         super(executor, AppendEntriesResponse.getDefaultInstance());
-        this.diskOperations = diskOperations;
+        this.diskOperationTracker = diskOperationTracker;
     }
 
     @Override
     protected Message processRequest0(RaftServerService service, AppendEntriesRequest request, RpcRequestClosure done) {
-        if (request.getEntriesCount() > 0 && diskOperations.isStalled()) {
+        if (request.getEntriesCount() > 0 && diskOperationTracker.isStalled()) {
             // The leader resends entries after each timeout. All those requests would wait for the disk in the heap.
             return RpcFactoryHelper.responseFactory()
                     .newResponse(defaultResp(), RaftError.EBUSY, "the disk is stalled");

@@ -28,16 +28,16 @@ import java.util.concurrent.TimeoutException;
  * they take each other's votes again and again.
  */
 final class AsyncConnectRpcClient extends BoltRpcClient {
-    private static final long SILENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long UNREACHABLE_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** The library lets a connection take as long as the request, and that may be a day for a snapshot. */
     private static final long DIAL_MILLIS_MAX = 5_000;
 
-    private final Map<Endpoint, Long> silentUntilNanos = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Long> backoffUntilNanos = new ConcurrentHashMap<>();
     /** How many threads wait for a connection to it. Another thread that asks the library for one would wait too. */
-    private final Map<Endpoint, Integer> dialled = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Integer> pendingDials = new ConcurrentHashMap<>();
 
     private final PeerTrafficRecorder traffic = new PeerTrafficRecorder();
-    private final ExecutorService dialling = Executors.newCachedThreadPool(DaemonThreads.named("raft-dial"));
+    private final ExecutorService dialExecutor = Executors.newCachedThreadPool(DaemonThreads.factory("raft-dial"));
 
     AsyncConnectRpcClient(com.alipay.remoting.rpc.RpcClient client) {
         super(client);
@@ -49,7 +49,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
 
     @Override
     public void shutdown() {
-        dialling.shutdownNow();
+        dialExecutor.shutdownNow();
         super.shutdown();
     }
 
@@ -57,8 +57,8 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     public void invokeAsync(
             Endpoint endpoint, Object request, InvokeContext context, InvokeCallback callback, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        Object sent = request instanceof RequestVoteRequest vote ? VoterMatchIndexField.tell(vote) : request;
-        InvokeCallback counted = traffic.count(endpoint, sent, callback);
+        Object sent = request instanceof RequestVoteRequest vote ? VoterMatchIndexField.attach(vote) : request;
+        InvokeCallback counted = traffic.recordRequest(endpoint, sent, callback);
         try {
             // Before it sends entries, the engine makes sure that there is a connection.
             if (request instanceof AppendEntriesRequest || super.checkConnection(endpoint)) {
@@ -66,7 +66,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
             } else {
                 dial(endpoint, () -> {
                     try {
-                        super.invokeSync(endpoint, greeting(), null, Math.min(timeoutMillis, DIAL_MILLIS_MAX));
+                        super.invokeSync(endpoint, pingRequest(), null, Math.min(timeoutMillis, DIAL_MILLIS_MAX));
                         super.invokeAsync(endpoint, sent, context, counted, timeoutMillis);
                     } catch (InterruptedException | RemotingException | RuntimeException failure) {
                         // Never on the caller's thread, however soon it fails. The caller may hold the lock of a
@@ -77,7 +77,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
                 });
             }
         } catch (RemotingException e) {
-            traffic.failed(endpoint);
+            traffic.recordFailure(endpoint);
             throw e;
         }
     }
@@ -85,9 +85,9 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     /** Before most requests the engine asks for a connection, and sends nothing without one. */
     @Override
     public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-        boolean connected = super.checkConnection(endpoint, createIfAbsent && !dialled.containsKey(endpoint));
+        boolean connected = super.checkConnection(endpoint, createIfAbsent && !pendingDials.containsKey(endpoint));
         if (!connected && createIfAbsent) {
-            traffic.failed(endpoint);
+            traffic.recordFailure(endpoint);
         }
         return connected;
     }
@@ -96,23 +96,23 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        Long silentUntil = silentUntilNanos.get(endpoint);
-        long begun = System.nanoTime();
-        if (silentUntil != null && begun - silentUntil < 0) {
+        Long backoffUntil = backoffUntilNanos.get(endpoint);
+        long startNanos = System.nanoTime();
+        if (backoffUntil != null && startNanos - backoffUntil < 0) {
             // Starts to connect but does not wait. The next call will find the connection.
             checkConnection(endpoint, true);
             throw new RemotingException(endpoint + " was recently unreachable; reconnecting");
         }
         try {
-            Object answer = dial(endpoint, () -> super.invokeSync(endpoint, request, context, timeoutMillis))
+            Object response = dial(endpoint, () -> super.invokeSync(endpoint, request, context, timeoutMillis))
                     .get(2 * timeoutMillis, TimeUnit.MILLISECONDS); // to connect, and to get the answer
-            silentUntilNanos.remove(endpoint);
-            return answer;
+            backoffUntilNanos.remove(endpoint);
+            return response;
         } catch (ExecutionException | TimeoutException e) {
             long now = System.nanoTime();
-            boolean rangOut = now - begun >= TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
-            if (rangOut) {
-                silentUntilNanos.put(endpoint, now + SILENT_NANOS);
+            boolean timedOut = now - startNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 2;
+            if (timedOut) {
+                backoffUntilNanos.put(endpoint, now + UNREACHABLE_BACKOFF_NANOS);
             }
             throw e.getCause() instanceof RemotingException refused
                     ? refused
@@ -120,7 +120,7 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
         }
     }
 
-    static PingRequest greeting() {
+    static PingRequest pingRequest() {
         return PingRequest.newBuilder()
                 .setSendTimestamp(System.currentTimeMillis())
                 .build();
@@ -128,19 +128,19 @@ final class AsyncConnectRpcClient extends BoltRpcClient {
 
     private <T> CompletableFuture<T> dial(Endpoint endpoint, Callable<T> call) throws RemotingException {
         CompletableFuture<T> result = new CompletableFuture<>();
-        dialled.merge(endpoint, 1, Integer::sum);
+        pendingDials.merge(endpoint, 1, Integer::sum);
         try {
-            dialling.execute(() -> {
+            dialExecutor.execute(() -> {
                 try {
                     result.complete(call.call());
                 } catch (Exception e) {
                     result.completeExceptionally(e);
                 } finally {
-                    dialled.computeIfPresent(endpoint, (same, threads) -> threads == 1 ? null : threads - 1);
+                    pendingDials.computeIfPresent(endpoint, (same, threads) -> threads == 1 ? null : threads - 1);
                 }
             });
         } catch (RejectedExecutionException closed) {
-            dialled.remove(endpoint);
+            pendingDials.remove(endpoint);
             throw new RemotingException("the client is closed");
         }
         return result;

@@ -32,23 +32,23 @@ final class BoundedFrameDecoder implements CommandDecoder {
     static final int FRAME_BYTES_MAX = 80 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(BoundedFrameDecoder.class);
-    private static final AttributeKey<Long> GATHERED = AttributeKey.valueOf("raftkv.gathered");
+    private static final AttributeKey<Long> BUFFERED = AttributeKey.valueOf("raftkv.gathered");
 
-    private static final AtomicLong GATHERED_BYTES = new AtomicLong();
-    private static final long GATHERED_BYTES_MAX =
+    private static final AtomicLong BUFFERED_BYTES = new AtomicLong();
+    private static final long BUFFERED_BYTES_MAX =
             Math.max(FRAME_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4);
     /** Of class name (2), header (2) and content (4). */
     private static final int LENGTHS_BYTES = 8;
 
-    private final CommandDecoder whole;
-    private final int typeAt;
-    private final int requestLengthsAt;
+    private final CommandDecoder delegate;
+    private final int typeOffset;
+    private final int requestLengthsOffset;
 
-    /** @param typeAt where the type stands in the header, which the versions of the protocol differ in */
-    private BoundedFrameDecoder(CommandDecoder whole, int typeAt, int requestLengthsAt) {
-        this.whole = whole;
-        this.typeAt = typeAt;
-        this.requestLengthsAt = requestLengthsAt;
+    /** @param typeOffset where the type stands in the header, which the versions of the protocol differ in */
+    private BoundedFrameDecoder(CommandDecoder delegate, int typeOffset, int requestLengthsOffset) {
+        this.delegate = delegate;
+        this.typeOffset = typeOffset;
+        this.requestLengthsOffset = requestLengthsOffset;
     }
 
     /** For every connection of this process, in both directions. Call it once, before the first connection. */
@@ -59,23 +59,23 @@ final class BoundedFrameDecoder implements CommandDecoder {
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(e);
         }
-        CommandDecoder first = new BoundedFrameDecoder(new RpcProtocol().getDecoder(), 1, 14);
+        CommandDecoder v1Decoder = new BoundedFrameDecoder(new RpcProtocol().getDecoder(), 1, 14);
         ProtocolManager.unRegisterProtocol(RpcProtocol.PROTOCOL_CODE);
         ProtocolManager.registerProtocol(
                 new RpcProtocol() {
                     @Override
                     public CommandDecoder getDecoder() {
-                        return first;
+                        return v1Decoder;
                     }
                 },
                 ProtocolCode.fromBytes(RpcProtocol.PROTOCOL_CODE));
-        CommandDecoder second = new BoundedFrameDecoder(new RpcProtocolV2().getDecoder(), 2, 16);
+        CommandDecoder v2Decoder = new BoundedFrameDecoder(new RpcProtocolV2().getDecoder(), 2, 16);
         ProtocolManager.unRegisterProtocol(RpcProtocolV2.PROTOCOL_CODE);
         ProtocolManager.registerProtocol(
                 new RpcProtocolV2() {
                     @Override
                     public CommandDecoder getDecoder() {
-                        return second;
+                        return v2Decoder;
                     }
                 },
                 ProtocolCode.fromBytes(RpcProtocolV2.PROTOCOL_CODE));
@@ -85,16 +85,16 @@ final class BoundedFrameDecoder implements CommandDecoder {
     public void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
         long length = length(in);
         if (length > FRAME_BYTES_MAX) {
-            refuse(context, in, "frame too large, or not a frame");
+            reject(context, in, "frame too large, or not a frame");
             return;
         }
-        boolean unfinished = length < 0 || in.readableBytes() < length;
-        if (!gather(context.channel(), unfinished ? in.readableBytes() : 0)) {
-            refuse(context, in, "too much unfinished data");
+        boolean incomplete = length < 0 || in.readableBytes() < length;
+        if (!reserve(context.channel(), incomplete ? in.readableBytes() : 0)) {
+            reject(context, in, "too much unfinished data");
             return;
         }
-        if (!unfinished) {
-            whole.decode(context, in, out);
+        if (!incomplete) {
+            delegate.decode(context, in, out);
         }
     }
 
@@ -103,51 +103,51 @@ final class BoundedFrameDecoder implements CommandDecoder {
      */
     private long length(ByteBuf in) {
         int start = in.readerIndex();
-        if (in.readableBytes() <= typeAt) {
+        if (in.readableBytes() <= typeOffset) {
             return -1;
         }
-        byte type = in.getByte(start + typeAt);
+        byte type = in.getByte(start + typeOffset);
         boolean request = type == RpcCommandType.REQUEST || type == RpcCommandType.REQUEST_ONEWAY;
         if (!request && type != RpcCommandType.RESPONSE) {
             return Long.MAX_VALUE;
         }
         // Where a request has a timeout of four bytes, a response has a status of two.
-        int at = request ? requestLengthsAt : requestLengthsAt - Short.BYTES;
-        if (in.readableBytes() < at + LENGTHS_BYTES) {
+        int offset = request ? requestLengthsOffset : requestLengthsOffset - Short.BYTES;
+        if (in.readableBytes() < offset + LENGTHS_BYTES) {
             return -1;
         }
-        int name = in.getShort(start + at);
-        int header = in.getShort(start + at + Short.BYTES);
-        int content = in.getInt(start + at + 2 * Short.BYTES);
+        int name = in.getShort(start + offset);
+        int header = in.getShort(start + offset + Short.BYTES);
+        int content = in.getInt(start + offset + 2 * Short.BYTES);
         return name < 0 || header < 0 || content < 0
                 ? Long.MAX_VALUE
-                : (long) at + LENGTHS_BYTES + name + header + content;
+                : (long) offset + LENGTHS_BYTES + name + header + content;
     }
 
     /** Sets what this channel has gathered. @return false when that is too much together with the others */
-    private static boolean gather(Channel channel, long bytes) {
-        Long before = channel.attr(GATHERED).get();
+    private static boolean reserve(Channel channel, long bytes) {
+        Long before = channel.attr(BUFFERED).get();
         if (before == null) {
             if (bytes == 0) {
                 return true;
             }
-            channel.closeFuture().addListener(closed -> giveBack(channel));
+            channel.closeFuture().addListener(closed -> release(channel));
             before = 0L;
         }
-        channel.attr(GATHERED).set(bytes);
-        return GATHERED_BYTES.addAndGet(bytes - before) <= GATHERED_BYTES_MAX || bytes == 0;
+        channel.attr(BUFFERED).set(bytes);
+        return BUFFERED_BYTES.addAndGet(bytes - before) <= BUFFERED_BYTES_MAX || bytes == 0;
     }
 
-    private static void giveBack(Channel channel) {
-        Long gathered = channel.attr(GATHERED).getAndSet(0L);
-        GATHERED_BYTES.addAndGet(-gathered);
+    private static void release(Channel channel) {
+        Long buffered = channel.attr(BUFFERED).getAndSet(0L);
+        BUFFERED_BYTES.addAndGet(-buffered);
     }
 
-    private static void refuse(ChannelHandlerContext context, ByteBuf in, String what) {
+    private static void reject(ChannelHandlerContext context, ByteBuf in, String reason) {
         LOG.debug(
                 "closing a connection to the raft port remote={} reason={}",
                 context.channel().remoteAddress(),
-                what);
+                reason);
         in.skipBytes(in.readableBytes());
         context.close();
     }

@@ -23,12 +23,12 @@ final class ConfigurationHistory {
     }
 
     /** Members in force once the entry at {@code index} counts. */
-    Membership at(long index) {
+    Membership membershipAt(long index) {
         return byIndex.floorEntry(Math.max(0, index)).getValue().membership();
     }
 
     /** Index of the configuration in force at {@code index}; 0 for the initial one. */
-    long indexInForceAt(long index) {
+    long activeIndexAt(long index) {
         return byIndex.floorKey(Math.max(0, index));
     }
 
@@ -39,10 +39,10 @@ final class ConfigurationHistory {
 
     /** The log dropped entries below {@code firstIndexKept}; what is in force there is still known. */
     void truncatePrefix(long firstIndexKept) {
-        Map.Entry<Long, GroupConfiguration> inForce = byIndex.floorEntry(firstIndexKept);
-        if (inForce != null && inForce.getKey() > 0) {
-            byIndex.put(0L, inForce.getValue());
-            byIndex.subMap(0L, false, inForce.getKey(), false).clear();
+        Map.Entry<Long, GroupConfiguration> active = byIndex.floorEntry(firstIndexKept);
+        if (active != null && active.getKey() > 0) {
+            byIndex.put(0L, active.getValue());
+            byIndex.subMap(0L, false, active.getKey(), false).clear();
         }
     }
 }

@@ -34,12 +34,12 @@ final class DirectAppender {
         this.node = node;
         try {
             Class<?> type = Class.forName(ENTRY, false, NodeImpl.class.getClassLoader());
-            MethodHandles.Lookup inside = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-            create = inside.findConstructor(type, MethodType.methodType(void.class))
+            MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
+            create = lookup.findConstructor(type, MethodType.methodType(void.class))
                     .asType(MethodType.methodType(Object.class));
-            setEntry = setter(inside, type, "entry", LogEntry.class);
-            setDone = setter(inside, type, "done", Closure.class);
-            setTerm = setter(inside, type, "expectedTerm", long.class);
+            setEntry = setter(lookup, type, "entry", LogEntry.class);
+            setDone = setter(lookup, type, "done", Closure.class);
+            setTerm = setter(lookup, type, "expectedTerm", long.class);
             append = MethodHandles.privateLookupIn(NodeImpl.class, MethodHandles.lookup())
                     .findVirtual(NodeImpl.class, "executeApplyingTasks", MethodType.methodType(void.class, List.class));
         } catch (ReflectiveOperationException e) {
@@ -47,9 +47,9 @@ final class DirectAppender {
         }
     }
 
-    private static MethodHandle setter(MethodHandles.Lookup inside, Class<?> type, String name, Class<?> value)
+    private static MethodHandle setter(MethodHandles.Lookup lookup, Class<?> type, String name, Class<?> value)
             throws ReflectiveOperationException {
-        return inside.findSetter(type, name, value).asType(MethodType.methodType(void.class, Object.class, value));
+        return lookup.findSetter(type, name, value).asType(MethodType.methodType(void.class, Object.class, value));
     }
 
     /** @throws OutcomeUnknownException if the engine fails meanwhile: the entry may be in the log already */

@@ -12,31 +12,31 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
  * and changes nothing (Raft paper, section 5.1).
  */
 final class ElectionWarmup {
-    private static final long BEFORE_ALL_TERMS = -1;
-    private static final int STANDARD_TIMEOUT = -1;
+    private static final long STALE_TERM = -1;
+    private static final int DEFAULT_TIMEOUT = -1;
 
     private ElectionWarmup() {}
 
     /** Does not wait for the answers. */
-    static void with(NodeImpl node, PeerId peer) {
+    static void warmUp(NodeImpl node, PeerId peer) {
         String self = node.getNodeId().getPeerId().toString();
         RequestVoteRequest vote = RequestVoteRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(self)
                 .setPeerId(peer.toString())
-                .setTerm(BEFORE_ALL_TERMS)
+                .setTerm(STALE_TERM)
                 .setLastLogIndex(0)
                 .setLastLogTerm(0)
                 .setPreVote(false)
                 .build();
-        TimeoutNowRequest offer = TimeoutNowRequest.newBuilder()
+        TimeoutNowRequest timeoutNow = TimeoutNowRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(self)
                 .setPeerId(peer.toString())
-                .setTerm(BEFORE_ALL_TERMS)
+                .setTerm(STALE_TERM)
                 .build();
         node.getRpcService().requestVote(peer.getEndpoint(), vote, null);
-        node.getRpcService().timeoutNow(peer.getEndpoint(), offer, STANDARD_TIMEOUT, null);
+        node.getRpcService().timeoutNow(peer.getEndpoint(), timeoutNow, DEFAULT_TIMEOUT, null);
         // A leader reads answers by reflection. Stale entries would be a warning in the other's log, so none are sent.
         AppendEntriesResponse.getDefaultInstance().getAllFields();
     }

@@ -20,21 +20,21 @@ final class EngineProperties {
 
     /** To be called before any class of the engine is touched. */
     static void apply() {
-        setUnlessSet("bolt.channel_write_buf_low_water_mark", Integer.toString(CHANNEL_LOW_MARK_BYTES));
-        setUnlessSet("bolt.channel_write_buf_high_water_mark", Integer.toString(CHANNEL_HIGH_MARK_BYTES));
+        setIfAbsent("bolt.channel_write_buf_low_water_mark", Integer.toString(CHANNEL_LOW_MARK_BYTES));
+        setIfAbsent("bolt.channel_write_buf_high_water_mark", Integer.toString(CHANNEL_HIGH_MARK_BYTES));
         // Otherwise the library looks for its own logging configuration, with methods that logback no longer has.
-        setUnlessSet("sofa.middleware.log.disable", "true");
-        setUnlessSet("sofa.middleware.log.internal.level", "ERROR");
+        setIfAbsent("sofa.middleware.log.disable", "true");
+        setIfAbsent("sofa.middleware.log.internal.level", "ERROR");
         // The engine's messages were generated before protobuf 22, which warns about each type once on standard error.
         // What it warns about needs somebody who can already talk to the Raft port.
-        setUnlessSet("com.google.protobuf.use_unsafe_pre22_gencode", "true");
+        setIfAbsent("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         // The library that sends the engine's requests measures their time limits with a clock that ticks for ever, a
         // hundred times a second. The limits are much longer.
         EngineInternals.set(TimerHolder.getTimer(), "tickDuration", REQUEST_TIMER_TICK.toNanos());
         SerializerManager.addSerializer(SerializerManager.Hessian2, new RejectingSerializer());
     }
 
-    private static void setUnlessSet(String property, String value) {
+    private static void setIfAbsent(String property, String value) {
         if (System.getProperty(property) == null) {
             System.setProperty(property, value);
         }

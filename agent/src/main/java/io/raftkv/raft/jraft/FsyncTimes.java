@@ -13,15 +13,15 @@ final class FsyncTimes {
     private final AtomicLongArray indexes = new AtomicLongArray(ENTRIES_KEPT);
     private final AtomicLongArray nanos = new AtomicLongArray(ENTRIES_KEPT);
 
-    void forced(long firstIndex, int entries, long tookNanos) {
+    void recordFsync(long firstIndex, int entries, long durationNanos) {
         for (int i = 0; i < entries; i++) {
             int slot = slot(firstIndex + i);
-            nanos.set(slot, tookNanos);
+            nanos.set(slot, durationNanos);
             indexes.set(slot, firstIndex + i);
         }
     }
 
-    long of(long index) {
+    long get(long index) {
         int slot = slot(index);
         return indexes.get(slot) == index ? nanos.get(slot) : UNKNOWN;
     }

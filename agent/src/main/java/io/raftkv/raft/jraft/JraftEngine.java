@@ -65,7 +65,7 @@ public final class JraftEngine implements RaftEngine {
     /**
      * A round that was sent to a dead leader ends only with its timeout; the new leader may answer long before.
      */
-    private static final Duration READ_ROUND_PATIENCE = Duration.ofMillis(250);
+    private static final Duration READ_ROUND_OVERLAP_DELAY = Duration.ofMillis(250);
 
     private static final int READ_ROUNDS_MAX = 8;
     private static final Duration READ_ROUND_TIMEOUT = Duration.ofSeconds(2);
@@ -85,15 +85,15 @@ public final class JraftEngine implements RaftEngine {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConfigurationHistory history;
-    private final FsyncTimes forceTimes = new FsyncTimes();
-    private final AtomicLong grantedNanos = new AtomicLong(System.nanoTime());
-    private final DiskOperationTracker diskOperations;
+    private final FsyncTimes fsyncTimes = new FsyncTimes();
+    private final AtomicLong voteGrantedNanos = new AtomicLong(System.nanoTime());
+    private final DiskOperationTracker diskOperationTracker;
     private final JraftTermStorage term;
     private final JraftLogStorage log;
     private final SnapshotSaver saver;
     private final JraftStateMachine stateMachine;
     private final RequestCoalescer<Long> readRounds =
-            new RequestCoalescer<>(this::readRound, READERS_WAITING_MAX, READ_ROUND_PATIENCE, READ_ROUNDS_MAX);
+            new RequestCoalescer<>(this::readRound, READERS_WAITING_MAX, READ_ROUND_OVERLAP_DELAY, READ_ROUNDS_MAX);
     private final RequestCoalescer<SnapshotManifest> snapshotRounds =
             new RequestCoalescer<>(this::snapshotRound, SNAPSHOT_CALLERS_WAITING_MAX);
 
@@ -107,21 +107,21 @@ public final class JraftEngine implements RaftEngine {
     private MembershipChanges changes;
     private ReplicationProgress progress;
     private PeerTrafficRecorder traffic;
-    private LeaderFailureDetector leaderLoss;
-    private Watchdog watch;
+    private LeaderFailureDetector leaderFailureDetector;
+    private Watchdog watchdog;
     private Lock lock;
     /** The engine may count entries of a run that failed as applied, so it confirms no read afterwards. */
     private volatile boolean failed;
 
-    private volatile CachedStatus seen = new CachedStatus(new Configuration(), Optional.empty(), 0, 0);
+    private volatile CachedStatus cachedStatus = new CachedStatus(new Configuration(), Optional.empty(), 0, 0);
 
     private JraftEngine(EngineOptions options) {
         this.options = options;
         Consumer<Throwable> fatal = this::fail;
-        diskOperations = new DiskOperationTracker(options.electionTimeout());
+        diskOperationTracker = new DiskOperationTracker(options.electionTimeout());
         history = new ConfigurationHistory(options.initialMembership());
         term = new JraftTermStorage(
-                new TermAndVoteFile(options.disk(), options.raftDirectory()), diskOperations, fatal);
+                new TermAndVoteFile(options.disk(), options.raftDirectory()), diskOperationTracker, fatal);
         log = new JraftLogStorage(
                 options.wal(),
                 options.foundingIndex(),
@@ -129,8 +129,8 @@ public final class JraftEngine implements RaftEngine {
                 options.compaction(),
                 () -> newestSnapshot().map(SnapshotManifest::index).orElse(0L),
                 history,
-                forceTimes,
-                diskOperations,
+                fsyncTimes,
+                diskOperationTracker,
                 options.listener()::appended,
                 this::awaitReplicators,
                 fatal);
@@ -140,8 +140,8 @@ public final class JraftEngine implements RaftEngine {
                 history,
                 saver,
                 threads.completions(),
-                forceTimes,
-                diskOperations,
+                fsyncTimes,
+                diskOperationTracker,
                 options.listener(),
                 fatal);
     }
@@ -157,7 +157,7 @@ public final class JraftEngine implements RaftEngine {
             EngineOptions options, Optional<CertificateReloader> credentials, PlaintextMode plain) throws IOException {
         JraftEngine engine = new JraftEngine(options);
         try {
-            engine.begin(credentials.map(files -> new PeerTls(files, plain)));
+            engine.initialize(credentials.map(files -> new PeerTls(files, plain)));
             return engine;
         } catch (IOException | RuntimeException e) {
             engine.close();
@@ -165,17 +165,18 @@ public final class JraftEngine implements RaftEngine {
         }
     }
 
-    private void begin(Optional<PeerTls> tls) throws IOException {
+    private void initialize(Optional<PeerTls> tls) throws IOException {
         term.load();
-        Optional<SnapshotMeta> snapshot = new JraftFiles(options.disk(), options.raftDirectory()).placed();
-        JraftOptionsFactory.checkFit(options.wal().wal(), snapshot);
+        Optional<SnapshotMeta> snapshot = new JraftFiles(options.disk(), options.raftDirectory()).placedSnapshot();
+        JraftOptionsFactory.checkLogMatchesSnapshot(options.wal().wal(), snapshot);
         if (tls.isPresent()) {
             // Versions 1.0 and 1.1 kept a copy of the private key there.
             new AtomicFile(options.disk(), options.raftDirectory().resolve("tls.p12")).delete();
-            tls.get().rehearse();
+            tls.get().warmUp();
         }
         RpcServer port = options.bind().isPresent()
-                ? RaftPort.open(options.bind().get(), tls, threads, diskOperations, this::lastEntry, grantedNanos)
+                ? RaftPort.open(
+                        options.bind().get(), tls, threads, diskOperationTracker, this::lastEntry, voteGrantedNanos)
                 : null;
         String groupId = JraftOptionsFactory.groupId(options);
         PeerId self = PeerConverter.toEngine(options.self());
@@ -196,17 +197,19 @@ public final class JraftEngine implements RaftEngine {
                 () -> new Membership(
                         PeerConverter.fromEngine(node.listPeers()), PeerConverter.fromEngine(node.listLearners())));
         progress = new ReplicationProgress(node, groupId);
-        AbstractClientService calls = (AbstractClientService) node.getRpcService();
-        traffic =
-                ((AsyncConnectRpcClient) calls.getRpcClient()).traffic(); // the engine lets go of it when it is closed
+        AbstractClientService clientService = (AbstractClientService) node.getRpcService();
+        traffic = ((AsyncConnectRpcClient) clientService.getRpcClient())
+                .traffic(); // the engine lets go of it when it is closed
         if (port != null) {
-            leaderLoss = new LeaderFailureDetector(node, calls.getRpcClient(), grantedNanos, options.electionTimeout());
-            port.registerConnectionClosedEventListener((address, connection) -> leaderLoss.connectionClosed());
+            leaderFailureDetector = new LeaderFailureDetector(
+                    node, clientService.getRpcClient(), voteGrantedNanos, options.electionTimeout());
+            port.registerConnectionClosedEventListener(
+                    (address, connection) -> leaderFailureDetector.connectionClosed());
         }
-        watch = new Watchdog(
-                        signsOfLife(),
+        watchdog = new Watchdog(
+                        livenessProbes(),
                         () -> options.state().header().applied().index(),
-                        diskOperations::isStalled,
+                        diskOperationTracker::isStalled,
                         this::fail)
                 .start();
         LOG.info(
@@ -220,7 +223,7 @@ public final class JraftEngine implements RaftEngine {
                 node.getCurrentConf());
     }
 
-    List<LivenessProbe> signsOfLife() {
+    List<LivenessProbe> livenessProbes() {
         return List.of(
                 new LivenessProbe(
                         "the Raft engine's lock cannot be acquired",
@@ -250,7 +253,7 @@ public final class JraftEngine implements RaftEngine {
             return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
         byte[] encoded = CommandCodec.encode(group);
-        Proposal proposal = new Proposal(group, inFlight::ended);
+        Proposal proposal = new Proposal(group, inFlight::onCompleted);
         if (!inFlight.admit(proposal)) {
             return rejected(ProposalRejectionReason.NOT_LEADER, "this node is transferring leadership");
         }
@@ -272,7 +275,7 @@ public final class JraftEngine implements RaftEngine {
     }
 
     @Override
-    public CompletableFuture<Long> readIndexAlone() {
+    public CompletableFuture<Long> readIndexUncoalesced() {
         return readRound();
     }
 
@@ -281,7 +284,7 @@ public final class JraftEngine implements RaftEngine {
         if (stopping.get()) {
             return rejected(ProposalRejectionReason.STOPPED, "the engine is closed");
         }
-        if (!leads() && diskOperations.isStalled()) {
+        if (!isLeader() && diskOperationTracker.isStalled()) {
             return rejected(ProposalRejectionReason.OVERLOADED, "this node's disk is stalled: try another node");
         }
         node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_ENGINE_TIMEOUT) {
@@ -311,9 +314,15 @@ public final class JraftEngine implements RaftEngine {
         if (!state.isActive()) {
             long last = Math.max(applied, options.wal().wal().lastIndex());
             return new EngineStatus(
-                    EngineRole.INACTIVE, Optional.empty(), term.term(), applied, applied, last, history.at(applied));
+                    EngineRole.INACTIVE,
+                    Optional.empty(),
+                    term.term(),
+                    applied,
+                    applied,
+                    last,
+                    history.membershipAt(applied));
         }
-        CachedStatus now = look();
+        CachedStatus now = readLockedStatus();
         long commit = Math.max(applied, now.commitIndex());
         return new EngineStatus(
                 role(state, now.configuration()),
@@ -322,20 +331,20 @@ public final class JraftEngine implements RaftEngine {
                 commit,
                 applied,
                 Math.max(commit, now.lastLogIndex()),
-                history.at(commit));
+                history.membershipAt(commit));
     }
 
     /** What can only be read under the engine's lock. */
     private record CachedStatus(
             Configuration configuration, Optional<PeerAddress> leader, long commitIndex, long lastLogIndex) {}
 
-    private CachedStatus look() {
+    private CachedStatus readLockedStatus() {
         // The engine holds its lock while it stores a new term.
-        Duration lockTimeout = diskOperations.isStalled() ? Duration.ZERO : STATUS_LOCK_TIMEOUT;
+        Duration lockTimeout = diskOperationTracker.isStalled() ? Duration.ZERO : STATUS_LOCK_TIMEOUT;
         try {
             if (lock.tryLock(lockTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
-                    seen = new CachedStatus(
+                    cachedStatus = new CachedStatus(
                             node.getCurrentConf(),
                             Optional.ofNullable(node.getLeaderId()).map(PeerConverter::fromEngine),
                             node.getLastCommittedIndex(),
@@ -349,18 +358,18 @@ public final class JraftEngine implements RaftEngine {
         } catch (IllegalStateException e) {
             LOG.debug("engine stopped while its status was being read");
         }
-        return seen;
+        return cachedStatus;
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         State state = node.getNodeState();
         return state == State.STATE_LEADER || state == State.STATE_TRANSFERRING;
     }
 
     @Override
-    public boolean leadsIn(long wanted) {
-        return leads() && term.term() == wanted;
+    public boolean isLeaderInTerm(long expectedTerm) {
+        return isLeader() && term.term() == expectedTerm;
     }
 
     private EngineRole role(State state, Configuration configuration) {
@@ -380,7 +389,7 @@ public final class JraftEngine implements RaftEngine {
 
     @Override
     public Map<PeerAddress, PeerProgress> progress() {
-        return leads() ? progress.read() : Map.of();
+        return isLeader() ? progress.read() : Map.of();
     }
 
     @Override
@@ -406,7 +415,7 @@ public final class JraftEngine implements RaftEngine {
     /** The engine forgets its open proposals when it steps down, even those that are committed. So they end first. */
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
-        Status status = inFlight.whileNoneIsOpen(
+        Status status = inFlight.drainAndRun(
                 options.electionTimeout(), () -> node.transferLeadershipTo(PeerConverter.toEngine(to)));
         return status.isOk()
                 ? CompletableFuture.completedFuture(null)
@@ -442,7 +451,7 @@ public final class JraftEngine implements RaftEngine {
     }
 
     @Override
-    public CompletableFuture<SnapshotManifest> snapshotBesideTransfers() {
+    public CompletableFuture<SnapshotManifest> snapshotPreservingTransfers() {
         boolean installing = progress().values().stream().anyMatch(PeerProgress::installing);
         return installing ? publicationRounds.join() : snapshot();
     }
@@ -452,7 +461,7 @@ public final class JraftEngine implements RaftEngine {
     }
 
     @Override
-    public void shortenLog() {
+    public void compactLog() {
         if (!stopping.get()) {
             EngineInternals.field(node, "logManager", LogManager.class).clearBufferedLogs();
         }
@@ -460,7 +469,7 @@ public final class JraftEngine implements RaftEngine {
 
     @Override
     public void purgeLog() {
-        shortenLog();
+        compactLog();
         log.deleteBefore(
                 EngineInternals.field(node, "logManager", LogManager.class).getFirstLogIndex());
     }
@@ -476,7 +485,7 @@ public final class JraftEngine implements RaftEngine {
 
     @Override
     public Optional<DiskStall> diskStall() {
-        return diskOperations.stall();
+        return diskOperationTracker.stall();
     }
 
     /** The engine refuses a transfer until the leader has applied its first entry, which a stalled one may never do. */
@@ -484,10 +493,10 @@ public final class JraftEngine implements RaftEngine {
     public void stepDown() {
         Status reason = new Status(RaftError.EPERM, "the leader stepped down because its disk is stalled");
         Lock writeLock = EngineInternals.field(node, "writeLock", Lock.class);
-        inFlight.whileNoneIsOpen(options.electionTimeout(), () -> {
+        inFlight.drainAndRun(options.electionTimeout(), () -> {
             writeLock.lock();
             try {
-                if (leads()) {
+                if (isLeader()) {
                     EngineInternals.call(node, "stepDown", term.term(), true, reason);
                 }
                 return null;
@@ -526,11 +535,11 @@ public final class JraftEngine implements RaftEngine {
     }
 
     private void stop() {
-        if (watch != null) {
-            watch.close();
+        if (watchdog != null) {
+            watchdog.close();
         }
-        if (leaderLoss != null) {
-            leaderLoss.close();
+        if (leaderFailureDetector != null) {
+            leaderFailureDetector.close();
         }
         if (service != null) {
             service.shutdown();

@@ -24,13 +24,13 @@ final class JraftErrorMapper {
             // While it hands over, nobody leads: the request can wait for the next leader.
             case EBUSY ->
                 new ProposalRejectedException(
-                        says(status, TRANSFERRING)
+                        messageContains(status, TRANSFERRING)
                                 ? ProposalRejectionReason.NOT_LEADER
                                 : ProposalRejectionReason.OVERLOADED,
                         status.getErrorMsg());
             case ENODESHUTDOWN -> new ProposalRejectedException(ProposalRejectionReason.STOPPED, status.getErrorMsg());
             case EPERM ->
-                says(status, STEPPED_DOWN)
+                messageContains(status, STEPPED_DOWN)
                         ? unknown(status)
                         : new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, status.getErrorMsg());
             default -> unknown(status);
@@ -46,7 +46,7 @@ final class JraftErrorMapper {
         return switch (status.getRaftError()) {
             case ETIMEDOUT, UNKNOWN, EAGAIN -> new TimeoutException(describe(status));
             case EBUSY ->
-                says(status, TRANSFERRING)
+                messageContains(status, TRANSFERRING)
                         ? new TimeoutException(describe(status))
                         : new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, status.getErrorMsg());
             case ENODESHUTDOWN, EHOSTDOWN, ESTOP ->
@@ -60,7 +60,7 @@ final class JraftErrorMapper {
             case EBUSY -> new ProposalRejectedException(ProposalRejectionReason.OVERLOADED, status.getErrorMsg());
             case ENODESHUTDOWN -> new ProposalRejectedException(ProposalRejectionReason.STOPPED, status.getErrorMsg());
             case EPERM ->
-                says(status, STEPPED_DOWN)
+                messageContains(status, STEPPED_DOWN)
                         ? unknown(status)
                         : new ProposalRejectedException(ProposalRejectionReason.NOT_LEADER, status.getErrorMsg());
             default -> new MembershipChangeException(describe(status));
@@ -72,8 +72,8 @@ final class JraftErrorMapper {
         return error + (status.getErrorMsg() == null ? "" : ": " + status.getErrorMsg());
     }
 
-    private static boolean says(Status status, String words) {
-        return status.getErrorMsg() != null && status.getErrorMsg().contains(words);
+    private static boolean messageContains(Status status, String text) {
+        return status.getErrorMsg() != null && status.getErrorMsg().contains(text);
     }
 
     private static RuntimeException unknown(Status status) {

@@ -53,42 +53,43 @@ public final class JraftFiles implements EngineFiles {
     }
 
     @Override
-    public void placeSnapshot(Path directory, SnapshotManifest asPlaced) throws IOException {
-        placeNoSnapshot();
-        Path target = snapshots.resolve(SnapshotLayout.directoryName(asPlaced.index()));
+    public void placeSnapshot(Path directory, SnapshotManifest manifest) throws IOException {
+        clearSnapshot();
+        Path target = snapshots.resolve(SnapshotLayout.directoryName(manifest.index()));
         disk.createDirectories(target);
         List<String> names = new ArrayList<>();
-        for (SnapshotFileEntry file : asPlaced.files()) {
+        for (SnapshotFileEntry file : manifest.files()) {
             disk.link(directory.resolve(file.name()), target.resolve(file.name()));
             names.add(file.name());
         }
-        write(target.resolve(SnapshotManifest.FILE_NAME), ManifestFile.encode(asPlaced));
+        write(target.resolve(SnapshotManifest.FILE_NAME), ManifestFile.encode(manifest));
         names.add(SnapshotManifest.FILE_NAME);
-        LogPosition position = new LogPosition(asPlaced.term(), asPlaced.index());
-        write(target.resolve(SnapshotLayout.META_FILE), SnapshotLayout.meta(position, membership(asPlaced), names));
+        LogPosition position = new LogPosition(manifest.term(), manifest.index());
+        write(target.resolve(SnapshotLayout.META_FILE), SnapshotLayout.meta(position, membership(manifest), names));
         disk.syncDirectory(target);
         disk.syncDirectory(snapshots);
     }
 
     @Override
-    public void placeNoSnapshot() throws IOException {
+    public void clearSnapshot() throws IOException {
         disk.deleteTree(snapshots);
         disk.createDirectories(snapshots);
         disk.syncDirectory(raftDirectory);
     }
 
     /** The one snapshot that the engine will start from; empty when there is none. */
-    Optional<SnapshotMeta> placed() throws IOException {
-        List<Path> found = disk.list(snapshots).stream()
+    Optional<SnapshotMeta> placedSnapshot() throws IOException {
+        List<Path> directories = disk.list(snapshots).stream()
                 .filter(path -> path.getFileName().toString().startsWith(SnapshotLayout.PREFIX))
                 .toList();
-        if (found.isEmpty()) {
+        if (directories.isEmpty()) {
             return Optional.empty();
         }
-        if (found.size() > 1) {
-            throw new IOException(snapshots + " holds " + found.size() + " snapshots, but there should be at most one");
+        if (directories.size() > 1) {
+            throw new IOException(
+                    snapshots + " holds " + directories.size() + " snapshots, but there should be at most one");
         }
-        return Optional.of(SnapshotLayout.readMeta(read(found.get(0).resolve(SnapshotLayout.META_FILE))));
+        return Optional.of(SnapshotLayout.decodeMeta(read(directories.get(0).resolve(SnapshotLayout.META_FILE))));
     }
 
     private static Membership membership(SnapshotManifest manifest) {
@@ -103,7 +104,7 @@ public final class JraftFiles implements EngineFiles {
     private void write(Path file, byte[] content) throws IOException {
         try (var created = disk.create(file)) {
             created.write(ByteBuffer.wrap(content), 0);
-            created.force();
+            created.sync();
         }
     }
 

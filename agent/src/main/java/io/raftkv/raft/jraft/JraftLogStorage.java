@@ -30,44 +30,44 @@ import java.util.function.LongSupplier;
 final class JraftLogStorage implements LogStorage {
     private final RecoveredWal recovered;
     private final Wal wal;
-    private final long foundingIndex;
-    private final GroupConfiguration founderAlone;
+    private final long bootstrapIndex;
+    private final GroupConfiguration bootstrapConfiguration;
     private final LogCompactionPolicy compaction;
     private final LongSupplier newestSnapshotIndex;
     private final ConfigurationHistory history;
-    private final FsyncTimes forceTimes;
-    private final DiskOperationTracker diskOperations;
-    private final LongConsumer appended;
+    private final FsyncTimes fsyncTimes;
+    private final DiskOperationTracker diskOperationTracker;
+    private final LongConsumer onAppended;
     private final Runnable awaitReaders;
     private final Consumer<Throwable> fatal;
 
     /**
-     * @param foundingIndex configurations up to here are read as {@code self} alone
-     * @param appended hears the last index after each force
+     * @param bootstrapIndex configurations up to here are read as {@code self} alone
+     * @param onAppended hears the last index after each force
      * @param awaitReaders returns when the reads that replicators have begun are finished
      */
     JraftLogStorage(
             RecoveredWal recovered,
-            long foundingIndex,
+            long bootstrapIndex,
             PeerAddress self,
             LogCompactionPolicy compaction,
             LongSupplier newestSnapshotIndex,
             ConfigurationHistory history,
-            FsyncTimes forceTimes,
-            DiskOperationTracker diskOperations,
-            LongConsumer appended,
+            FsyncTimes fsyncTimes,
+            DiskOperationTracker diskOperationTracker,
+            LongConsumer onAppended,
             Runnable awaitReaders,
             Consumer<Throwable> fatal) {
         this.recovered = recovered;
         this.wal = recovered.wal();
-        this.foundingIndex = foundingIndex;
-        this.founderAlone = GroupConfiguration.stable(new Membership(List.of(self), List.of()));
+        this.bootstrapIndex = bootstrapIndex;
+        this.bootstrapConfiguration = GroupConfiguration.stable(new Membership(List.of(self), List.of()));
         this.compaction = compaction;
         this.newestSnapshotIndex = newestSnapshotIndex;
         this.history = history;
-        this.forceTimes = forceTimes;
-        this.diskOperations = diskOperations;
-        this.appended = appended;
+        this.fsyncTimes = fsyncTimes;
+        this.diskOperationTracker = diskOperationTracker;
+        this.onAppended = onAppended;
         this.awaitReaders = awaitReaders;
         this.fatal = fatal;
     }
@@ -130,7 +130,7 @@ final class JraftLogStorage implements LogStorage {
         if (entries.isEmpty()) {
             return 0;
         }
-        try (var tracked = diskOperations.begin("a WAL write")) {
+        try (var tracked = diskOperationTracker.begin("a WAL write")) {
             List<WalEntry> records = new ArrayList<>(entries.size());
             for (LogEntry entry : entries) {
                 records.add(LogEntryConverter.toWal(entry));
@@ -138,10 +138,10 @@ final class JraftLogStorage implements LogStorage {
                     history.add(entry.getId().getIndex(), LogEntryConverter.configuration(entry));
                 }
             }
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             wal.append(records);
-            forceTimes.forced(records.get(0).index(), records.size(), System.nanoTime() - begun);
-            appended.accept(records.get(records.size() - 1).index());
+            fsyncTimes.recordFsync(records.get(0).index(), records.size(), System.nanoTime() - startNanos);
+            onAppended.accept(records.get(records.size() - 1).index());
             return entries.size();
         } catch (Throwable e) {
             fatal.accept(e);
@@ -153,7 +153,7 @@ final class JraftLogStorage implements LogStorage {
     public boolean truncatePrefix(long firstIndexKept) {
         if (firstIndexKept > wal.lastIndex() + 1) {
             // A snapshot ahead of everything here replaced the state; it was published before this call.
-            return guarded(() -> {
+            return runOrFail(() -> {
                 history.truncatePrefix(firstIndexKept);
                 wal.reset(firstIndexKept);
             });
@@ -170,7 +170,7 @@ final class JraftLogStorage implements LogStorage {
             return true;
         }
         awaitReaders.run();
-        return guarded(() -> {
+        return runOrFail(() -> {
             wal.truncatePrefix(Math.min(index, wal.lastIndex() + 1));
             history.truncatePrefix(wal.firstIndex());
         });
@@ -178,7 +178,7 @@ final class JraftLogStorage implements LogStorage {
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
-        return guarded(() -> {
+        return runOrFail(() -> {
             history.truncateSuffix(lastIndexKept);
             wal.truncateSuffix(lastIndexKept);
         });
@@ -186,21 +186,21 @@ final class JraftLogStorage implements LogStorage {
 
     @Override
     public boolean reset(long nextIndex) {
-        return guarded(() -> {
+        return runOrFail(() -> {
             history.truncateSuffix(nextIndex - 1);
             wal.reset(nextIndex);
         });
     }
 
     private LogEntry toEngine(WalEntry entry) {
-        if (entry.type() == WalEntryType.CONFIGURATION && entry.index() <= foundingIndex) {
-            return LogEntryConverter.configurationEntry(entry.term(), entry.index(), founderAlone);
+        if (entry.type() == WalEntryType.CONFIGURATION && entry.index() <= bootstrapIndex) {
+            return LogEntryConverter.configurationEntry(entry.term(), entry.index(), bootstrapConfiguration);
         }
         return LogEntryConverter.toEngine(entry);
     }
 
-    private boolean guarded(LogChange change) {
-        try (var tracked = diskOperations.begin("a WAL truncation")) {
+    private boolean runOrFail(LogChange change) {
+        try (var tracked = diskOperationTracker.begin("a WAL truncation")) {
             change.run();
             return true;
         } catch (Throwable e) {

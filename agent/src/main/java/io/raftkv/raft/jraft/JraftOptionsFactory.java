@@ -28,17 +28,17 @@ final class JraftOptionsFactory {
      * it applies them. Above this share of the heap it refuses more for a moment, and the leader sends them again. A
      * leader then refuses writes as overload; the limit on request bodies normally comes first.
      */
-    private static final int UNAPPLIED_ENTRIES_PER_HEAP = 4;
+    private static final int UNAPPLIED_HEAP_DIVISOR = 4;
 
     /**
      * What a leader may have sent to one member without an answer, as a share of the heap. The engine counts only
      * messages, and keeps each one twice until it is answered. With its standard limit of 256, a member that has to catch
      * up with large values takes the leader's whole heap.
      */
-    private static final int UNANSWERED_PER_HEAP = 8;
+    private static final int IN_FLIGHT_HEAP_DIVISOR = 8;
 
     private static final int COPIES_PER_MESSAGE = 2;
-    private static final int UNANSWERED_MESSAGES_MIN = 2;
+    private static final int IN_FLIGHT_MESSAGES_MIN = 2;
 
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 10;
     private static final int CONNECTS_PER_ELECTION_TIMEOUT = 5;
@@ -89,7 +89,7 @@ final class JraftOptionsFactory {
         node.setServiceFactory(new RaftkvServiceFactory(log, term, options.reached(), tls));
         tune(node.getRaftOptions(), electionTimeoutMillis);
         node.getRaftOptions()
-                .setMaxReplicatorInflightMsgs(unansweredMessages(
+                .setMaxReplicatorInflightMsgs(maxInFlightMessages(
                         options.entryBytesMax(), Runtime.getRuntime().maxMemory()));
         return node;
     }
@@ -98,7 +98,7 @@ final class JraftOptionsFactory {
      * @throws IOException if log and snapshot do not fit: the engine would silently discard the log, or start with a
      *     gap
      */
-    static void checkFit(Wal wal, Optional<SnapshotMeta> snapshot) throws IOException {
+    static void checkLogMatchesSnapshot(Wal wal, Optional<SnapshotMeta> snapshot) throws IOException {
         long snapshotIndex = snapshot.map(SnapshotMeta::getLastIncludedIndex).orElse(0L);
         if (wal.firstIndex() > snapshotIndex + 1) {
             throw new IOException("the log starts at index " + wal.firstIndex() + ", but the snapshot ends at "
@@ -115,19 +115,19 @@ final class JraftOptionsFactory {
     }
 
     /** As many as have room, but no more than the engine would allow by itself. */
-    static int unansweredMessages(long entryBytesMax, long heapBytes) {
-        RaftOptions standard = new RaftOptions();
+    static int maxInFlightMessages(long entryBytesMax, long heapBytes) {
+        RaftOptions defaults = new RaftOptions();
         // It fills a message up to this size, and then the last entry may still be a large one.
-        long messageBytes = standard.getMaxBodySize() + entryBytesMax;
-        long room = heapBytes / UNANSWERED_PER_HEAP / (COPIES_PER_MESSAGE * messageBytes);
-        return (int) Math.max(UNANSWERED_MESSAGES_MIN, Math.min(standard.getMaxReplicatorInflightMsgs(), room));
+        long messageBytes = defaults.getMaxBodySize() + entryBytesMax;
+        long capacity = heapBytes / IN_FLIGHT_HEAP_DIVISOR / (COPIES_PER_MESSAGE * messageBytes);
+        return (int) Math.max(IN_FLIGHT_MESSAGES_MIN, Math.min(defaults.getMaxReplicatorInflightMsgs(), capacity));
     }
 
     static void tune(RaftOptions raft, int electionTimeoutMillis) {
         raft.setSync(true);
         raft.setApplyBatch(APPLY_BATCH);
         raft.setMaxAppendBufferSize(APPEND_BUFFER_BYTES);
-        raft.setMaxLogsInMemoryBytes(Runtime.getRuntime().maxMemory() / UNAPPLIED_ENTRIES_PER_HEAP);
+        raft.setMaxLogsInMemoryBytes(Runtime.getRuntime().maxMemory() / UNAPPLIED_HEAP_DIVISOR);
         raft.setMaxByteCountPerRpc(SNAPSHOT_CHUNK_BYTES);
         raft.setMaxElectionDelayMs(Math.max(1, electionTimeoutMillis / 2));
         raft.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);

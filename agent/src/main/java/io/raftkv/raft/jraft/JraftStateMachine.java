@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 /** The engine calls this when entries are committed, always on its apply thread. */
 final class JraftStateMachine extends StateMachineAdapter {
     /** Entries in one commit of the key space: large enough to share its cost, small enough to answer soon. */
-    static final int RUN_ENTRIES_MAX = 256;
+    static final int BATCH_ENTRIES_MAX = 256;
     /** Bytes in one commit of the key space. */
-    static final long RUN_BYTES_MAX = 8L << 20;
+    static final long BATCH_BYTES_MAX = 8L << 20;
 
     /**
      * So few results are told on the apply thread, because waking another one would take longer. More of them would
      * keep the next run waiting.
      */
-    private static final int TOLD_AT_ONCE_MAX = 8;
+    private static final int INLINE_COMPLETIONS_MAX = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(JraftStateMachine.class);
 
@@ -48,29 +48,29 @@ final class JraftStateMachine extends StateMachineAdapter {
     private final ConfigurationHistory history;
     private final SnapshotSaver saver;
     private final Executor completions;
-    private final FsyncTimes forceTimes;
-    private final DiskOperationTracker diskOperations;
+    private final FsyncTimes fsyncTimes;
+    private final DiskOperationTracker diskOperationTracker;
     private final EngineListener listener;
     private final Consumer<Throwable> fatal;
 
-    private long notedConfigurationIndex = -1;
-    private long leadingTerm = -1;
+    private long recordedConfigurationIndex = -1;
+    private long leaderTerm = -1;
 
     JraftStateMachine(
             ReplicatedState state,
             ConfigurationHistory history,
             SnapshotSaver saver,
             Executor completions,
-            FsyncTimes forceTimes,
-            DiskOperationTracker diskOperations,
+            FsyncTimes fsyncTimes,
+            DiskOperationTracker diskOperationTracker,
             EngineListener listener,
             Consumer<Throwable> fatal) {
         this.state = state;
         this.history = history;
         this.saver = saver;
         this.completions = completions;
-        this.forceTimes = forceTimes;
-        this.diskOperations = diskOperations;
+        this.fsyncTimes = fsyncTimes;
+        this.diskOperationTracker = diskOperationTracker;
         this.listener = listener;
         this.fatal = fatal;
     }
@@ -79,7 +79,7 @@ final class JraftStateMachine extends StateMachineAdapter {
     public void onApply(Iterator entries) {
         try {
             while (entries.hasNext()) {
-                applyRun(entries);
+                applyBatch(entries);
             }
         } catch (Throwable e) {
             fatal.accept(e);
@@ -88,60 +88,60 @@ final class JraftStateMachine extends StateMachineAdapter {
         }
     }
 
-    private void applyRun(Iterator entries) {
-        long applyBegunNanos = System.nanoTime();
-        noteMembershipBefore(entries.getIndex());
-        List<CommittedEntry> run = new ArrayList<>();
+    private void applyBatch(Iterator entries) {
+        long applyStartNanos = System.nanoTime();
+        recordMembershipBefore(entries.getIndex());
+        List<CommittedEntry> batch = new ArrayList<>();
         List<Proposal> proposals = new ArrayList<>();
         long bytes = 0;
-        while (entries.hasNext() && run.size() < RUN_ENTRIES_MAX && bytes < RUN_BYTES_MAX) {
+        while (entries.hasNext() && batch.size() < BATCH_ENTRIES_MAX && bytes < BATCH_BYTES_MAX) {
             Closure done = entries.done();
             Proposal proposal = done instanceof Proposal own ? own : null;
             CommandGroup group = proposal != null
                     ? proposal.group()
                     : CommandCodec.decode(LogEntryConverter.array(entries.getData()));
             bytes += entries.getData().remaining();
-            run.add(new CommittedEntry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
+            batch.add(new CommittedEntry(new LogPosition(entries.getTerm(), entries.getIndex()), group));
             proposals.add(proposal);
             entries.next();
         }
         ApplyResult applied;
-        try (var tracked = diskOperations.begin("a database write")) {
-            applied = state.apply(run);
+        try (var tracked = diskOperationTracker.begin("a database write")) {
+            applied = state.apply(batch);
         }
         listener.applied(applied);
         long waiting = proposals.stream()
                 .filter(Objects::nonNull)
                 .mapToLong(proposal -> proposal.group().commands().size())
                 .sum();
-        if (waiting > TOLD_AT_ONCE_MAX) {
-            completions.execute(() -> complete(run, proposals, applied, applyBegunNanos));
+        if (waiting > INLINE_COMPLETIONS_MAX) {
+            completions.execute(() -> complete(batch, proposals, applied, applyStartNanos));
         } else if (waiting > 0) { // elsewhere, nobody waits
-            complete(run, proposals, applied, applyBegunNanos);
+            complete(batch, proposals, applied, applyStartNanos);
         }
     }
 
     private void complete(
-            List<CommittedEntry> run, List<Proposal> proposals, ApplyResult applied, long applyBegunNanos) {
+            List<CommittedEntry> batch, List<Proposal> proposals, ApplyResult applied, long applyStartNanos) {
         for (int i = 0; i < proposals.size(); i++) {
             if (proposals.get(i) != null) {
                 proposals
                         .get(i)
                         .succeed(new ProposalResult(
-                                run.get(i).position(),
+                                batch.get(i).position(),
                                 applied.results().get(i),
-                                applyBegunNanos,
-                                forceTimes.of(run.get(i).position().index())));
+                                applyStartNanos,
+                                fsyncTimes.get(batch.get(i).position().index())));
             }
         }
     }
 
     /** Entries below {@code index} are committed, so a configuration among them is valid now. */
-    private void noteMembershipBefore(long index) {
-        long inForce = history.indexInForceAt(index - 1);
-        if (inForce > notedConfigurationIndex) {
-            state.noteMembership(history.at(index - 1));
-            notedConfigurationIndex = inForce;
+    private void recordMembershipBefore(long index) {
+        long activeIndex = history.activeIndexAt(index - 1);
+        if (activeIndex > recordedConfigurationIndex) {
+            state.recordMembership(history.membershipAt(index - 1));
+            recordedConfigurationIndex = activeIndex;
         }
     }
 
@@ -154,7 +154,7 @@ final class JraftStateMachine extends StateMachineAdapter {
         try {
             SnapshotMeta meta = (SnapshotMeta) writer.getCurrentMeta();
             state.skip(new LogPosition(meta.getLastIncludedTerm(), meta.getLastIncludedIndex()));
-            state.noteMembership(SnapshotLayout.configuration(meta).membership());
+            state.recordMembership(SnapshotLayout.configuration(meta).membership());
         } catch (Throwable e) {
             fatal.accept(e);
             done.run(new Status(RaftError.ESTATEMACHINE, "state failed"));
@@ -178,9 +178,9 @@ final class JraftStateMachine extends StateMachineAdapter {
             history.truncatePrefix(meta.getLastIncludedIndex());
             if (meta.getLastIncludedIndex() == state.header().applied().index()) {
                 // A checkpoint that is ahead of the engine's index carries a membership at least as new as this one.
-                state.noteMembership(configuration.membership());
+                state.recordMembership(configuration.membership());
             }
-            notedConfigurationIndex = meta.getLastIncludedIndex();
+            recordedConfigurationIndex = meta.getLastIncludedIndex();
             if (manifest.index() > before) {
                 LOG.info(
                         "snapshot installed from leader index={} term={} keys={}",
@@ -199,19 +199,19 @@ final class JraftStateMachine extends StateMachineAdapter {
     /** Called after the first entry of the new term was committed, and every entry before it was applied. */
     @Override
     public void onLeaderStart(long term) {
-        leadingTerm = term;
+        leaderTerm = term;
         LOG.info("leader elected: this node is the leader term={}", term);
         listener.leadershipGained(term);
     }
 
     @Override
     public void onLeaderStop(Status status) {
-        if (leadingTerm < 0) {
+        if (leaderTerm < 0) {
             return;
         }
-        LOG.info("leadership lost term={} reason={}", leadingTerm, status.getErrorMsg());
-        long lost = leadingTerm;
-        leadingTerm = -1;
+        LOG.info("leadership lost term={} reason={}", leaderTerm, status.getErrorMsg());
+        long lost = leaderTerm;
+        leaderTerm = -1;
         listener.leadershipLost(lost);
     }
 

@@ -26,23 +26,23 @@ final class JraftTermStorage implements RaftMetaStorage {
     private static final Logger log = LoggerFactory.getLogger(JraftTermStorage.class);
 
     private final TermAndVoteFile file;
-    private final DiskOperationTracker diskOperations;
+    private final DiskOperationTracker diskOperationTracker;
     private final Consumer<Throwable> fatal;
 
     private volatile TermAndVote current = TermAndVote.withoutVote(0);
 
-    JraftTermStorage(TermAndVoteFile file, DiskOperationTracker diskOperations, Consumer<Throwable> fatal) {
+    JraftTermStorage(TermAndVoteFile file, DiskOperationTracker diskOperationTracker, Consumer<Throwable> fatal) {
         this.file = file;
-        this.diskOperations = diskOperations;
+        this.diskOperationTracker = diskOperationTracker;
         this.fatal = fatal;
     }
 
     /** @throws IOException if the file is damaged, because a node that has lost its vote must not vote again */
     void load() throws IOException {
-        TermReadResult reading = file.read();
-        if (reading instanceof TermReadResult.Whole whole) {
-            current = whole.value();
-        } else if (reading instanceof TermReadResult.Damaged damaged) {
+        TermReadResult result = file.read();
+        if (result instanceof TermReadResult.Whole intact) {
+            current = intact.value();
+        } else if (result instanceof TermReadResult.Damaged damaged) {
             throw new IOException(damaged.reason());
         }
     }
@@ -90,7 +90,7 @@ final class JraftTermStorage implements RaftMetaStorage {
         if (next.equals(current)) {
             return true;
         }
-        try (var tracked = diskOperations.begin("a write of the term and vote")) {
+        try (var tracked = diskOperationTracker.begin("a write of the term and vote")) {
             file.write(next);
         } catch (NoSuchFileException deleted) {
             log.warn("term and vote are kept in memory only, their directory is gone term={}", next.term());

@@ -34,56 +34,56 @@ import org.slf4j.LoggerFactory;
 final class LeaderFailureDetector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderFailureDetector.class);
     /** The kernel closes what a dead process had open one after the other, and the port may still be among the rest. */
-    private static final int QUESTIONS = 4;
+    private static final int PROBES_MAX = 4;
 
     private static final long STEP_MILLIS_MAX = 100;
     private static final int STEPS_PER_ELECTION_TIMEOUT = 10;
-    private static final int STEPS_PER_TURN = 3;
+    private static final int STEPS_PER_SLOT = 3;
     /** Half a step apart, as the questions are: the others may need one or two more to find out. */
-    private static final int TRIES_PER_TURN = 3;
+    private static final int ATTEMPTS_PER_SLOT = 3;
     /** In election timeouts; the first connection to a member takes longer than a vote. */
-    private static final int BETWEEN_GREETINGS = 30;
+    private static final int ELECTION_TIMEOUTS_PER_PING = 30;
 
     private final NodeImpl node;
     private final RpcClient client;
-    private final AtomicLong otherStoodNanos;
+    private final AtomicLong voteGrantedNanos;
     private final long electionTimeoutMillis;
     private final long stepMillis;
-    private final AtomicBoolean looking = new AtomicBoolean();
-    private final Set<PeerId> rehearsed = new HashSet<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("leader-loss"));
+    private final AtomicBoolean detecting = new AtomicBoolean();
+    private final Set<PeerId> warmedUp = new HashSet<>();
+    private final ScheduledExecutorService scheduler =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("leader-loss"));
 
-    /** @param otherStoodNanos when this member last granted a vote or a pre-vote */
-    LeaderFailureDetector(NodeImpl node, RpcClient client, AtomicLong otherStoodNanos, Duration electionTimeout) {
+    /** @param voteGrantedNanos when this member last granted a vote or a pre-vote */
+    LeaderFailureDetector(NodeImpl node, RpcClient client, AtomicLong voteGrantedNanos, Duration electionTimeout) {
         this.node = node;
         this.client = client;
-        this.otherStoodNanos = otherStoodNanos;
+        this.voteGrantedNanos = voteGrantedNanos;
         this.electionTimeoutMillis = electionTimeout.toMillis();
         this.stepMillis = Math.min(STEP_MILLIS_MAX, Math.max(1, electionTimeoutMillis / STEPS_PER_ELECTION_TIMEOUT));
-        thread.scheduleWithFixedDelay(
-                this::greet,
-                STEPS_PER_TURN * electionTimeoutMillis,
-                BETWEEN_GREETINGS * electionTimeoutMillis,
+        scheduler.scheduleWithFixedDelay(
+                this::ping,
+                STEPS_PER_SLOT * electionTimeoutMillis,
+                ELECTION_TIMEOUTS_PER_PING * electionTimeoutMillis,
                 TimeUnit.MILLISECONDS);
     }
 
     /** Followers hear only the leader. To vote for one another in time, they need connections of their own. */
-    private void greet() {
-        boolean votes = node.getNodeState() == State.STATE_FOLLOWER
+    private void ping() {
+        boolean isVoter = node.getNodeState() == State.STATE_FOLLOWER
                 && node.getCurrentConf().contains(self());
-        if (votes && !looking.get()) {
+        if (isVoter && !detecting.get()) {
             node.getCurrentConf().getPeers().stream()
                     .filter(peer -> !peer.equals(self()))
-                    .forEach(this::greet);
+                    .forEach(this::ping);
         }
     }
 
-    private void greet(PeerId peer) {
+    private void ping(PeerId peer) {
         try {
-            client.invokeSync(peer.getEndpoint(), AsyncConnectRpcClient.greeting(), 2 * stepMillis);
-            if (rehearsed.add(peer)) {
-                ElectionWarmup.with(node, peer);
+            client.invokeSync(peer.getEndpoint(), AsyncConnectRpcClient.pingRequest(), 2 * stepMillis);
+            if (warmedUp.add(peer)) {
+                ElectionWarmup.warmUp(node, peer);
             }
         } catch (RemotingException down) {
             // The next greeting may find it.
@@ -96,8 +96,8 @@ final class LeaderFailureDetector implements AutoCloseable {
     void connectionClosed() {
         PeerId leader = node.getLeaderId();
         boolean following = leader != null && !leader.isEmpty() && !leader.equals(self());
-        if (following && node.getCurrentConf().contains(self()) && looking.compareAndSet(false, true)) {
-            after(0, () -> ask(leader, 1));
+        if (following && node.getCurrentConf().contains(self()) && detecting.compareAndSet(false, true)) {
+            runAfter(0, () -> probe(leader, 1));
         }
     }
 
@@ -105,44 +105,44 @@ final class LeaderFailureDetector implements AutoCloseable {
         return node.getNodeId().getPeerId();
     }
 
-    private void after(long millis, Runnable step) {
+    private void runAfter(long millis, Runnable step) {
         try {
-            thread.schedule(() -> take(step), millis, TimeUnit.MILLISECONDS);
+            scheduler.schedule(() -> runStep(step), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
-            looking.set(false);
+            detecting.set(false);
         }
     }
 
     /** If a step fails, the engine's own timer notices the loss, and the next one is looked at again. */
-    private void take(Runnable step) {
+    private void runStep(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
             LOG.warn("leader failure detection falls back to the election timeout", e);
-            looking.set(false);
+            detecting.set(false);
         }
     }
 
-    private void ask(PeerId leader, int question) {
-        if (refuses(leader)) {
+    private void probe(PeerId leader, int attempt) {
+        if (refusesConnection(leader)) {
             LOG.info("the leader's process has exited leader={}", leader);
-            distrust();
+            expireLeader();
             ElectionTimer.reset(node); // it would not wait for this one's turn
-            CampaignSchedule turns = turns(leader);
-            after(turns.millisUntil(0), () -> stand(leader, turns, 0));
-        } else if (question < QUESTIONS) {
-            after(stepMillis / 2, () -> ask(leader, question + 1));
+            CampaignSchedule campaignSchedule = campaignSchedule(leader);
+            runAfter(campaignSchedule.millisUntil(0), () -> campaign(leader, campaignSchedule, 0));
+        } else if (attempt < PROBES_MAX) {
+            runAfter(stepMillis / 2, () -> probe(leader, attempt + 1));
         } else {
-            looking.set(false);
+            detecting.set(false);
         }
     }
 
     /** Until the leader is heard again, this member grants pre-votes, and may ask for them. */
-    private void distrust() {
+    private void expireLeader() {
         EngineInternals.set(node, "lastLeaderTimestamp", Utils.monotonicMs() - electionTimeoutMillis);
     }
 
-    private CampaignSchedule turns(PeerId leader) {
+    private CampaignSchedule campaignSchedule(PeerId leader) {
         List<PeerId> voters = node.getCurrentConf().getPeers().stream()
                 .filter(peer -> !peer.equals(leader))
                 .sorted((one, other) -> one.toString().compareTo(other.toString()))
@@ -159,8 +159,8 @@ final class LeaderFailureDetector implements AutoCloseable {
     record CampaignSchedule(int place, int members, long stepMillis, long beginNanos) {
         /** When a try of this member is due, counted from the beginning. @param attempt from 0 */
         long dueMillis(int attempt) {
-            long turn = (long) (attempt / TRIES_PER_TURN) * members + place;
-            return turn * STEPS_PER_TURN * stepMillis + attempt % TRIES_PER_TURN * stepMillis / 2;
+            long slot = (long) (attempt / ATTEMPTS_PER_SLOT) * members + place;
+            return slot * STEPS_PER_SLOT * stepMillis + attempt % ATTEMPTS_PER_SLOT * stepMillis / 2;
         }
 
         long millisUntil(int attempt) {
@@ -169,38 +169,38 @@ final class LeaderFailureDetector implements AutoCloseable {
     }
 
     /** Again until there is a leader, for one election timeout. After that, the engine's own timer does it. */
-    private void stand(PeerId leader, CampaignSchedule turns, int attempt) {
+    private void campaign(PeerId leader, CampaignSchedule campaignSchedule, int attempt) {
         PeerId known = node.getLeaderId();
         boolean elected = known != null && !known.isEmpty() && !known.equals(leader);
-        if (elected || node.getNodeState() != State.STATE_FOLLOWER || !refuses(leader)) {
-            looking.set(false);
+        if (elected || node.getNodeState() != State.STATE_FOLLOWER || !refusesConnection(leader)) {
+            detecting.set(false);
             return;
         }
-        long calmNanos = System.nanoTime() - otherStoodNanos.get();
-        if (calmNanos > TimeUnit.MILLISECONDS.toNanos(STEPS_PER_TURN * stepMillis)) {
-            distrust();
+        long sinceVoteNanos = System.nanoTime() - voteGrantedNanos.get();
+        if (sinceVoteNanos > TimeUnit.MILLISECONDS.toNanos(STEPS_PER_SLOT * stepMillis)) {
+            expireLeader();
             ElectionTimer.fireNow(node);
         }
-        if (turns.dueMillis(attempt + 1) < electionTimeoutMillis) {
-            after(turns.millisUntil(attempt + 1), () -> stand(leader, turns, attempt + 1));
+        if (campaignSchedule.dueMillis(attempt + 1) < electionTimeoutMillis) {
+            runAfter(campaignSchedule.millisUntil(attempt + 1), () -> campaign(leader, campaignSchedule, attempt + 1));
         } else {
-            looking.set(false);
+            detecting.set(false);
         }
     }
 
-    private boolean refuses(PeerId leader) {
+    private boolean refusesConnection(PeerId leader) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(leader.getIp(), leader.getPort()), (int) (2 * stepMillis));
             return false;
         } catch (ConnectException refused) {
             return true;
-        } catch (IOException | RuntimeException silence) {
+        } catch (IOException | RuntimeException inconclusive) {
             return false;
         }
     }
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

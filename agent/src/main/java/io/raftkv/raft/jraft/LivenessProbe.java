@@ -5,43 +5,43 @@ import java.util.concurrent.RejectedExecutionException;
 
 /** Something that an engine which is alive does soon after it was asked. */
 final class LivenessProbe {
-    final String meaning;
+    final String failureMessage;
     final String thread;
     private final Executor executor;
-    private final Runnable question;
-    private volatile boolean answered = true;
-    private boolean asked;
-    private int silentLooks;
+    private final Runnable task;
+    private volatile boolean completed = true;
+    private boolean submitted;
+    private int missedChecks;
 
     /**
-     * @param meaning of its absence
+     * @param failureMessage of its absence
      * @param thread name of the only thread of {@code executor}
-     * @param question returns once there is an answer
+     * @param task returns once there is an answer
      */
-    LivenessProbe(String meaning, String thread, Executor executor, Runnable question) {
-        this.meaning = meaning;
+    LivenessProbe(String failureMessage, String thread, Executor executor, Runnable task) {
+        this.failureMessage = failureMessage;
         this.thread = thread;
         this.executor = executor;
-        this.question = question;
+        this.task = task;
     }
 
-    boolean isMissing(boolean idle) {
-        if (answered) {
-            answered = false;
-            asked = false;
-            silentLooks = 0;
+    boolean checkOverdue(boolean idle) {
+        if (completed) {
+            completed = false;
+            submitted = false;
+            missedChecks = 0;
         } else if (idle) {
-            silentLooks++;
+            missedChecks++;
         }
-        asked = asked || ask();
-        return silentLooks > Watchdog.SILENT_LOOKS_MAX;
+        submitted = submitted || submit();
+        return missedChecks > Watchdog.MISSED_CHECKS_MAX;
     }
 
-    private boolean ask() {
+    private boolean submit() {
         try {
             executor.execute(() -> {
-                question.run();
-                answered = true;
+                task.run();
+                completed = true;
             });
             return true;
         } catch (RejectedExecutionException full) {

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 
 /** Log entries as the engine holds them and as our log stores them. */
 final class LogEntryConverter {
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY = new byte[0];
 
     private LogEntryConverter() {}
 
@@ -31,7 +31,7 @@ final class LogEntryConverter {
                         0,
                         configuration(entry).encode());
             case ENTRY_TYPE_NO_OP:
-                return new WalEntry(term, index, WalEntryType.NO_OP, 0, NOTHING);
+                return new WalEntry(term, index, WalEntryType.NO_OP, 0, EMPTY);
             default:
                 throw new InvariantViolation("the engine wrote an entry of type " + entry.getType());
         }

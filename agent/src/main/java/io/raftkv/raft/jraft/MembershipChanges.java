@@ -48,18 +48,18 @@ final class MembershipChanges {
             if (membership.voters().contains(peer)) {
                 return done();
             }
-            PeerId engine = PeerConverter.toEngine(peer);
+            PeerId peerId = PeerConverter.toEngine(peer);
             if (!membership.nonvoters().contains(peer)) {
-                return addPeer(engine);
+                return addPeer(peerId);
             }
-            return change(closure -> node.removeLearners(List.of(engine), closure))
-                    .thenCompose(ignored -> addPeer(engine));
+            return change(closure -> node.removeLearners(List.of(peerId), closure))
+                    .thenCompose(ignored -> addPeer(peerId));
         });
     }
 
     private CompletableFuture<Void> addPeer(PeerId peer) {
         CompletableFuture<Void> added = change(closure -> node.addPeer(peer, closure));
-        repeatLastAnswer(peer);
+        recheckCaughtUp(peer);
         return added;
     }
 
@@ -67,7 +67,7 @@ final class MembershipChanges {
      * The engine first asks a new voter how far it is, and then waits for an answer that says it has caught up. If the answer is
      * quicker, no other one comes until somebody writes, and until then every change of members is refused.
      */
-    private void repeatLastAnswer(PeerId peer) {
+    private void recheckCaughtUp(PeerId peer) {
         ThreadId lock = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
                 .getReplicator(peer);
         Object replicator = lock == null ? null : lock.lock();
@@ -87,13 +87,13 @@ final class MembershipChanges {
     CompletableFuture<Void> remove(PeerAddress peer) {
         return onLeader(() -> {
             Membership membership = current.get();
-            PeerId engine = PeerConverter.toEngine(peer);
+            PeerId peerId = PeerConverter.toEngine(peer);
             if (membership.voters().contains(peer)) {
-                return change(closure -> node.removePeer(engine, closure));
+                return change(closure -> node.removePeer(peerId, closure));
             }
             // Also for a node that is neither: the engine refuses while another change is in progress, for example the
             // one that gives this node its vote.
-            return change(closure -> node.removeLearners(List.of(engine), closure));
+            return change(closure -> node.removeLearners(List.of(peerId), closure));
         });
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 @SPI(priority = 1)
 public final class PeerConnections extends BoltRaftRpcFactory {
     /** {@code TCP_USER_TIMEOUT} (RFC 5482); long enough for some five attempts on a network that loses packets. */
-    static final int UNACKNOWLEDGED_MILLIS_MAX = 5_000;
+    static final int USER_TIMEOUT_MILLIS = 5_000;
 
     /** For the engine. */
     public PeerConnections() {}
@@ -31,7 +31,9 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     public com.alipay.sofa.jraft.rpc.RpcClient createRpcClient(
             ConfigHelper<com.alipay.sofa.jraft.rpc.RpcClient> helper) {
         RpcClient bolt = new RpcClient();
-        bolt.option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, PeerTls.inFront(() -> List.of(new UserTimeout())));
+        bolt.option(
+                BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
+                PeerTls.prependHandlers(() -> List.of(new UserTimeout())));
         AsyncConnectRpcClient client = new AsyncConnectRpcClient(bolt);
         if (helper != null) {
             helper.config(client);
@@ -47,11 +49,13 @@ public final class PeerConnections extends BoltRaftRpcFactory {
                 : Optional.empty();
         return client -> tls.ifPresent(members -> ((AsyncConnectRpcClient) client)
                 .getRpcClient()
-                .option(BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER, PeerTls.inFront(() -> secured(members))));
+                .option(
+                        BoltClientOption.EXTENDED_NETTY_CHANNEL_HANDLER,
+                        PeerTls.prependHandlers(() -> tlsHandlers(members))));
     }
 
-    private static List<ChannelHandler> secured(PeerTls tls) {
-        return Stream.concat(Stream.of(new UserTimeout()), tls.calling().stream())
+    private static List<ChannelHandler> tlsHandlers(PeerTls tls) {
+        return Stream.concat(Stream.of(new UserTimeout()), tls.clientHandlers().stream())
                 .toList();
     }
 
@@ -59,7 +63,7 @@ public final class PeerConnections extends BoltRaftRpcFactory {
     private static final class UserTimeout extends ChannelHandlerAdapter {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-            context.channel().config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS_MAX);
+            context.channel().config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, USER_TIMEOUT_MILLIS);
         }
     }
 }

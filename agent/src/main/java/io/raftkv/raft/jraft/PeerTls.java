@@ -29,23 +29,23 @@ final class PeerTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
 
-    private static final int HANDSHAKE_TURNS = 3;
+    private static final int HANDSHAKE_ROUND_TRIPS = 3;
 
     private final CertificateReloader files;
     private final PlaintextMode plain;
-    private final RejectionLog failedCalls = new RejectionLog("tls with a member failed");
+    private final RejectionLog outboundFailures = new RejectionLog("tls with a member failed");
 
     PeerTls(CertificateReloader files, PlaintextMode plain) {
         this.files = files;
         this.plain = plain;
     }
 
-    boolean takesPlain() {
+    boolean acceptsPlaintext() {
         return plain != PlaintextMode.REFUSED;
     }
 
     /** @param front made anew for each connection; the transport names them by their classes */
-    static ExtendedNettyChannelHandler inFront(Supplier<List<ChannelHandler>> front) {
+    static ExtendedNettyChannelHandler prependHandlers(Supplier<List<ChannelHandler>> front) {
         return new ExtendedNettyChannelHandler() {
             @Override
             public List<ChannelHandler> frontChannelHandlers() {
@@ -60,27 +60,27 @@ final class PeerTls {
     }
 
     /** For a connection that the Raft port has accepted. */
-    SslHandler accepting() {
-        return new SslHandler(server());
+    SslHandler serverHandler() {
+        return new SslHandler(serverEngine());
     }
 
     /** For a connection that this member is about to make. */
-    List<ChannelHandler> calling() {
+    List<ChannelHandler> clientHandlers() {
         return plain == PlaintextMode.USED
                 ? List.of()
-                : List.of(new TlsConnectHandler(), new TlsFailureHandler(failedCalls));
+                : List.of(new TlsConnectHandler(), new TlsFailureHandler(outboundFailures));
     }
 
     /**
      * One handshake in memory. The first of a process loads so much code that it can take longer than the engine waits for
      * a connection.
      */
-    void rehearse() {
-        EmbeddedChannel accepted = new EmbeddedChannel(new SslHandler(server()));
+    void warmUp() {
+        EmbeddedChannel accepted = new EmbeddedChannel(new SslHandler(serverEngine()));
         EmbeddedChannel caller = new EmbeddedChannel(
-                new SslHandler(client(files.current().context().createSSLEngine())));
+                new SslHandler(configureClient(files.current().context().createSSLEngine())));
         try {
-            for (int turn = 0; turn < HANDSHAKE_TURNS; turn++) {
+            for (int round = 0; round < HANDSHAKE_ROUND_TRIPS; round++) {
                 deliver(caller, accepted);
                 deliver(accepted, caller);
             }
@@ -97,7 +97,7 @@ final class PeerTls {
         }
     }
 
-    private SSLEngine server() {
+    private SSLEngine serverEngine() {
         SSLEngine engine = files.current().context().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(true);
@@ -105,18 +105,19 @@ final class PeerTls {
         return engine;
     }
 
-    private static SSLEngine client(SSLEngine engine) {
+    private static SSLEngine configureClient(SSLEngine engine) {
         engine.setUseClientMode(true);
         engine.setEnabledProtocols(TlsCredentials.PROTOCOLS.toArray(String[]::new));
         return engine;
     }
 
     /** Without {@code raft.tls.peer_name}, the certificate of a member need not name its host. */
-    private SSLEngine clientOf(InetSocketAddress member) {
+    private SSLEngine clientEngine(InetSocketAddress member) {
         if (files.files().usage().peerName().isEmpty()) {
-            return client(files.current().context().createSSLEngine());
+            return configureClient(files.current().context().createSSLEngine());
         }
-        SSLEngine engine = client(files.current().context().createSSLEngine(member.getHostString(), member.getPort()));
+        SSLEngine engine =
+                configureClient(files.current().context().createSSLEngine(member.getHostString(), member.getPort()));
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
@@ -128,7 +129,7 @@ final class PeerTls {
         @Override
         public void connect(
                 ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise connected) {
-            context.pipeline().replace(this, "tls", new SslHandler(clientOf((InetSocketAddress) remote)));
+            context.pipeline().replace(this, "tls", new SslHandler(clientEngine((InetSocketAddress) remote)));
             context.connect(remote, local, connected);
         }
     }

@@ -25,20 +25,20 @@ final class PeerTrafficRecorder {
     }
 
     /** @return the callback to send the request with */
-    InvokeCallback count(Endpoint member, Object request, InvokeCallback callback) {
+    InvokeCallback recordRequest(Endpoint member, Object request, InvokeCallback callback) {
         Counts counts = byMember.computeIfAbsent(member, ignored -> new Counts());
-        counts.sentBytes.add(bytes(request));
+        counts.sentBytes.add(serializedSize(request));
         boolean heartbeat = request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0;
         return new CountingCallback(counts, heartbeat ? System.nanoTime() : 0, callback);
     }
 
     /** The engine computes this anyway for each message that it sends, and the message remembers it. */
-    private static long bytes(Object message) {
+    private static long serializedSize(Object message) {
         return message instanceof MessageLite known ? known.getSerializedSize() : 0;
     }
 
     /** A request could not even be sent. */
-    void failed(Endpoint member) {
+    void recordFailure(Endpoint member) {
         byMember.computeIfAbsent(member, ignored -> new Counts()).failures.increment();
     }
 
@@ -63,7 +63,7 @@ final class PeerTrafficRecorder {
             if (failure != null) {
                 counts.failures.increment();
             } else {
-                counts.receivedBytes.add(bytes(result));
+                counts.receivedBytes.add(serializedSize(result));
                 if (heartbeatNanos != 0) {
                     counts.heartbeats.increment();
                     counts.heartbeatNanos.add(System.nanoTime() - heartbeatNanos);

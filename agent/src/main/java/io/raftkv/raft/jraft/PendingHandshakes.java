@@ -15,11 +15,11 @@ final class PendingHandshakes {
     private final Set<Channel> oldestFirst = new LinkedHashSet<>();
 
     void add(Channel connection) {
-        displacedBy(connection).ifPresent(Channel::close);
+        addAndEvict(connection).ifPresent(Channel::close);
         connection.closeFuture().addListener(closed -> remove(connection));
     }
 
-    private synchronized Optional<Channel> displacedBy(Channel connection) {
+    private synchronized Optional<Channel> addAndEvict(Channel connection) {
         oldestFirst.add(connection);
         if (oldestFirst.size() <= CONNECTIONS_MAX) {
             return Optional.empty();

@@ -10,23 +10,23 @@ import java.util.function.Supplier;
 
 /** The proposals whose outcome is not known yet. Safe for any thread. */
 final class PendingProposals {
-    private final Set<Proposal> open = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger closers = new AtomicInteger();
+    private final Set<Proposal> pending = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger drainers = new AtomicInteger();
 
-    /** @return false if the proposal must not be made; otherwise it is open until it has {@link #ended} */
+    /** @return false if the proposal must not be made; otherwise it is open until it has {@link #onCompleted} */
     boolean admit(Proposal proposal) {
         // In this order: either a closer sees the proposal, or the proposal sees the closer.
-        open.add(proposal);
-        if (closers.get() == 0) {
+        pending.add(proposal);
+        if (drainers.get() == 0) {
             return true;
         }
-        ended(proposal);
+        onCompleted(proposal);
         return false;
     }
 
-    void ended(Proposal proposal) {
-        open.remove(proposal);
-        if (closers.get() > 0) {
+    void onCompleted(Proposal proposal) {
+        pending.remove(proposal);
+        if (drainers.get() > 0) {
             synchronized (this) {
                 notifyAll();
             }
@@ -34,23 +34,23 @@ final class PendingProposals {
     }
 
     List<Proposal> all() {
-        return List.copyOf(open);
+        return List.copyOf(pending);
     }
 
-    /** Admits no more, waits for the open ones but no longer than {@code waitMax}, takes the step, and admits again. */
-    <T> T whileNoneIsOpen(Duration waitMax, Supplier<T> step) {
-        closers.incrementAndGet();
+    /** Admits no more, waits for the open ones but no longer than {@code timeout}, takes the step, and admits again. */
+    <T> T drainAndRun(Duration timeout, Supplier<T> action) {
+        drainers.incrementAndGet();
         try {
-            awaitNone(System.nanoTime() + waitMax.toNanos());
-            return step.get();
+            awaitEmpty(System.nanoTime() + timeout.toNanos());
+            return action.get();
         } finally {
-            closers.decrementAndGet();
+            drainers.decrementAndGet();
         }
     }
 
-    private synchronized void awaitNone(long deadlineNanos) {
+    private synchronized void awaitEmpty(long deadlineNanos) {
         try {
-            while (!open.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+            while (!pending.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
             }
         } catch (InterruptedException e) {

@@ -13,13 +13,13 @@ import java.util.function.Consumer;
  */
 final class Proposal implements Closure {
     private final CommandGroup group;
-    private final Consumer<Proposal> ended;
+    private final Consumer<Proposal> onCompleted;
     private final CompletableFuture<ProposalResult> future = new CompletableFuture<>();
 
-    /** @param ended hears when its outcome is known */
-    Proposal(CommandGroup group, Consumer<Proposal> ended) {
+    /** @param onCompleted hears when its outcome is known */
+    Proposal(CommandGroup group, Consumer<Proposal> onCompleted) {
         this.group = group;
-        this.ended = ended;
+        this.onCompleted = onCompleted;
     }
 
     CommandGroup group() {
@@ -31,13 +31,13 @@ final class Proposal implements Closure {
     }
 
     /** Applied here. */
-    void succeed(ProposalResult applied) {
-        ended.accept(this);
-        future.complete(applied);
+    void succeed(ProposalResult proposalResult) {
+        onCompleted.accept(this);
+        future.complete(proposalResult);
     }
 
     void fail(RuntimeException cause) {
-        ended.accept(this);
+        onCompleted.accept(this);
         future.completeExceptionally(cause);
     }
 

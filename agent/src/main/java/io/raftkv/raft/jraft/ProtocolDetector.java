@@ -16,28 +16,29 @@ import java.util.concurrent.TimeUnit;
  */
 final class ProtocolDetector extends ByteToMessageDecoder {
     /** A member that has connected and has nothing to say sends its first heartbeat after 15 seconds. */
-    static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+    static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Optional<PeerTls> tls;
-    private final PendingHandshakes strangers;
-    private final RejectionLog refusals;
-    private Future<?> silence;
+    private final PendingHandshakes pendingHandshakes;
+    private final RejectionLog rejectionLog;
+    private Future<?> timeoutTask;
 
-    ProtocolDetector(Optional<PeerTls> tls, PendingHandshakes strangers, RejectionLog refusals) {
+    ProtocolDetector(Optional<PeerTls> tls, PendingHandshakes pendingHandshakes, RejectionLog rejectionLog) {
         this.tls = tls;
-        this.strangers = strangers;
-        this.refusals = refusals;
+        this.pendingHandshakes = pendingHandshakes;
+        this.rejectionLog = rejectionLog;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        strangers.add(context.channel());
-        silence = context.executor().schedule(() -> context.close(), SILENCE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        pendingHandshakes.add(context.channel());
+        timeoutTask = context.executor()
+                .schedule(() -> context.close(), FIRST_BYTE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
-        silence.cancel(false);
+        timeoutTask.cancel(false);
     }
 
     @Override
@@ -47,40 +48,40 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             return;
         }
         byte first = in.getByte(in.readerIndex());
-        if (RaftTrafficClassifier.beginsTls(first) && tls.isPresent()) {
-            giveWayToTls(context, tls.get().accepting());
-        } else if (RaftTrafficClassifier.beginsPlain(first) && takesPlain()) {
+        if (RaftTrafficClassifier.isTlsStart(first) && tls.isPresent()) {
+            switchToTls(context, tls.get().serverHandler());
+        } else if (RaftTrafficClassifier.isPlaintextStart(first) && acceptsPlaintext()) {
             // Without TLS there is nothing to prove.
-            strangers.remove(context.channel());
+            pendingHandshakes.remove(context.channel());
             context.pipeline().remove(this);
         } else {
             in.skipBytes(in.readableBytes());
-            refuse(context, first);
+            reject(context, first);
         }
     }
 
-    private boolean takesPlain() {
-        return tls.map(PeerTls::takesPlain).orElse(true);
+    private boolean acceptsPlaintext() {
+        return tls.map(PeerTls::acceptsPlaintext).orElse(true);
     }
 
     /** The handshake has a time limit of its own. */
-    private void giveWayToTls(ChannelHandlerContext context, SslHandler handler) {
+    private void switchToTls(ChannelHandlerContext context, SslHandler handler) {
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
-                strangers.remove(context.channel());
+                pendingHandshakes.remove(context.channel());
             }
         });
         context.pipeline()
                 .addAfter(context.name(), "tls", handler)
-                .addAfter("tls", "refusal", new TlsFailureHandler(refusals))
+                .addAfter("tls", "refusal", new TlsFailureHandler(rejectionLog))
                 .remove(this);
     }
 
-    private void refuse(ChannelHandlerContext context, byte first) {
-        if (!takesPlain()) {
-            refusals.warn(context.channel(), PeerTls.NO_TLS);
-        } else if (RaftTrafficClassifier.beginsTls(first)) {
-            refusals.warn(context.channel(), "the peer uses TLS, but raft.tls.enabled is false here");
+    private void reject(ChannelHandlerContext context, byte first) {
+        if (!acceptsPlaintext()) {
+            rejectionLog.warn(context.channel(), PeerTls.NO_TLS);
+        } else if (RaftTrafficClassifier.isTlsStart(first)) {
+            rejectionLog.warn(context.channel(), "the peer uses TLS, but raft.tls.enabled is false here");
         }
         context.close();
     }

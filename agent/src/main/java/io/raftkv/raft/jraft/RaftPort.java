@@ -37,31 +37,31 @@ final class RaftPort {
     /**
      * @param threads those of this member
      * @param lastEntry of this member's log
-     * @param grantedNanos see {@link VoteRequestProcessor}
+     * @param voteGrantedNanos see {@link VoteRequestProcessor}
      * @throws IOException if the address cannot be bound
      */
     static BoltRpcServer open(
             BindAddress bind,
             Optional<PeerTls> tls,
             EngineExecutors threads,
-            DiskOperationTracker diskOperations,
+            DiskOperationTracker diskOperationTracker,
             Supplier<LogId> lastEntry,
-            AtomicLong grantedNanos)
+            AtomicLong voteGrantedNanos)
             throws IOException {
         Executor executor = threads.requests();
         String host = bind.host().isEmpty() ? ANY_INTERFACE : bind.host();
         RpcServer transport = new RpcServer(host, bind.port(), true);
-        PendingHandshakes strangers = new PendingHandshakes();
-        RejectionLog refusals = new RejectionLog("connection to the raft port rejected");
+        PendingHandshakes pendingHandshakes = new PendingHandshakes();
+        RejectionLog rejectionLog = new RejectionLog("connection to the raft port rejected");
         transport.option(
                 BoltServerOption.EXTENDED_NETTY_CHANNEL_HANDLER,
-                PeerTls.inFront(() -> List.of(new ProtocolDetector(tls, strangers, refusals))));
+                PeerTls.prependHandlers(() -> List.of(new ProtocolDetector(tls, pendingHandshakes, rejectionLog))));
         BoltRpcServer server = new BoltRpcServer(transport);
-        server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperations));
+        server.registerProcessor(new AppendEntriesProcessor(threads.entries(), diskOperationTracker));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotProcessor(threads.installs()));
         // In turn with the entries. A vote that the winner's first entries overtake makes the engine forget its leader.
-        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, grantedNanos));
+        server.registerProcessor(new VoteRequestProcessor(threads.entries(), lastEntry, voteGrantedNanos));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new TimeoutNowRequestProcessor(executor));
         server.registerProcessor(new ReadIndexRequestProcessor(executor));

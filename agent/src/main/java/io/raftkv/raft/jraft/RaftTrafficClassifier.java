@@ -5,36 +5,36 @@ import java.nio.charset.StandardCharsets;
 /** Distinguishes requests of another member's engine from anything else that may arrive at a Raft port. */
 public final class RaftTrafficClassifier {
     /** How many bytes of a connection are needed for that. */
-    public static final int TELLING_BYTES = 256;
+    public static final int PREFIX_BYTES = 256;
 
     private static final int BOLT_V1 = 1;
     private static final int BOLT_V2 = 2;
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_MAJOR_VERSION = 3;
     // Every request of the engine carries the name of its message class right after the frame's fixed header.
-    private static final String MESSAGES = "com.alipay.sofa.jraft.rpc.";
+    private static final String MESSAGE_PACKAGE = "com.alipay.sofa.jraft.rpc.";
 
     private RaftTrafficClassifier() {}
 
     /**
-     * @param beginning the first bytes of a connection
+     * @param prefix the first bytes of a connection
      * @param tls whether to look for a call by TLS, of which only the start of a handshake is visible
      */
-    public static boolean isRequest(byte[] beginning, boolean tls) {
-        if (beginning.length < 2) {
+    public static boolean isRequest(byte[] prefix, boolean tls) {
+        if (prefix.length < 2) {
             return false;
         }
         if (tls) {
-            return beginsTls(beginning[0]) && beginning[1] == TLS_MAJOR_VERSION;
+            return isTlsStart(prefix[0]) && prefix[1] == TLS_MAJOR_VERSION;
         }
-        return beginsPlain(beginning[0]) && new String(beginning, StandardCharsets.ISO_8859_1).contains(MESSAGES);
+        return isPlaintextStart(prefix[0]) && new String(prefix, StandardCharsets.ISO_8859_1).contains(MESSAGE_PACKAGE);
     }
 
-    static boolean beginsTls(byte first) {
+    static boolean isTlsStart(byte first) {
         return first == TLS_HANDSHAKE;
     }
 
-    static boolean beginsPlain(byte first) {
+    static boolean isPlaintextStart(byte first) {
         return first == BOLT_V1 || first == BOLT_V2;
     }
 }

@@ -30,7 +30,7 @@ final class RaftkvServiceFactory extends DefaultJRaftServiceFactory {
     }
 
     /** See {@link EngineOptions}. */
-    long reachedBy(PeerId voter) {
+    long knownMatchIndex(PeerId voter) {
         return reached.applyAsLong(PeerConverter.fromEngine(voter));
     }
 

@@ -9,10 +9,10 @@ import org.slf4j.LoggerFactory;
 /** Says why connections were ended, but not each time: anybody can be refused at will, and a member calls ten times a second. */
 final class RejectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
-    private static final long BETWEEN_WARNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String event;
-    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS_NANOS);
+    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
     RejectionLog(String event) {
         this.event = event;
@@ -21,7 +21,7 @@ final class RejectionLog {
     void warn(Channel connection, String reason) {
         long last = warnedNanos.get();
         long now = System.nanoTime();
-        if (now - last >= BETWEEN_WARNINGS_NANOS && warnedNanos.compareAndSet(last, now)) {
+        if (now - last >= WARNING_INTERVAL_NANOS && warnedNanos.compareAndSet(last, now)) {
             LOG.warn("{} remote={} reason=\"{}\"", event, connection.remoteAddress(), reason);
         }
     }

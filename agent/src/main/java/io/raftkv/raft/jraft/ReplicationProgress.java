@@ -49,7 +49,7 @@ final class ReplicationProgress {
                                 PeerConverter.fromEngine(peer),
                                 new PeerProgress(
                                         matchIndex(registry, peer),
-                                        sinceContactMillis(peer, alive.contains(peer) && hasAnswered(registry, peer)),
+                                        sinceContactMillis(peer, alive.contains(peer) && hasResponded(registry, peer)),
                                         isInstalling(registry, peer)));
                     }
                 }
@@ -73,7 +73,7 @@ final class ReplicationProgress {
      * A new leader assumes that every member is alive when it starts to send. But it sends entries or a snapshot only
      * to members that have answered.
      */
-    private boolean hasAnswered(MetricRegistry registry, PeerId peer) {
+    private boolean hasResponded(MetricRegistry registry, PeerId peer) {
         return gauge(registry, name(peer) + "append-entries-times") > 0
                 || gauge(registry, name(peer) + "install-snapshot-times") > 0;
     }

@@ -59,7 +59,7 @@ final class SnapshotLayout {
     }
 
     /** @throws IOException unless {@code content} is what {@link #meta} writes */
-    static SnapshotMeta readMeta(byte[] content) throws IOException {
+    static SnapshotMeta decodeMeta(byte[] content) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(content);
         try {
             buffer.position(Integer.BYTES + buffer.getInt());

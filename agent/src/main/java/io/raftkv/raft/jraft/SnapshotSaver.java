@@ -30,21 +30,21 @@ final class SnapshotSaver {
 
     private final Disk disk;
     private final ReplicatedState state;
-    private final Executor thread;
+    private final Executor executor;
     private final Consumer<Throwable> fatal;
 
     private volatile IOException failure;
 
-    SnapshotSaver(Disk disk, ReplicatedState state, Executor thread, Consumer<Throwable> fatal) {
+    SnapshotSaver(Disk disk, ReplicatedState state, Executor executor, Consumer<Throwable> fatal) {
         this.disk = disk;
         this.state = state;
-        this.thread = thread;
+        this.executor = executor;
         this.fatal = fatal;
     }
 
     void save(SnapshotWriter writer, Closure done) {
         try {
-            thread.execute(() -> done.run(publish(writer)));
+            executor.execute(() -> done.run(publish(writer)));
         } catch (RejectedExecutionException e) {
             done.run(new Status(RaftError.ESTOP, "the engine is closing"));
         }
@@ -54,11 +54,11 @@ final class SnapshotSaver {
     CompletableFuture<SnapshotManifest> publishOnly() {
         CompletableFuture<SnapshotManifest> result = new CompletableFuture<>();
         try {
-            thread.execute(() -> {
+            executor.execute(() -> {
                 try {
                     result.complete(state.publish().manifest());
                 } catch (IOException | RuntimeException e) {
-                    result.completeExceptionally(judged(e));
+                    result.completeExceptionally(handleFailure(e));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -87,25 +87,25 @@ final class SnapshotSaver {
             return Status.OK();
         } catch (IOException | RuntimeException e) {
             // The engine must not see an I/O error, or it would stop itself.
-            failure = judged(e);
+            failure = handleFailure(e);
             return new Status(RaftError.EINTERNAL, "snapshot failed: %s", e.getMessage());
         }
     }
 
     /** A failed snapshot costs only disk space: the log is kept, and a later snapshot starts with new files. */
-    private IOException judged(Exception failed) {
-        if (isOfTheDisk(failed)) {
+    private IOException handleFailure(Exception cause) {
+        if (isDiskFailure(cause)) {
             // The next snapshot would share the file by hard link and force it again. That may succeed and prove
             // nothing, and then the log with the same data would be deleted.
-            fatal.accept(failed);
+            fatal.accept(cause);
         }
-        LOG.warn("snapshot failed reason={}", failed.toString());
-        return failed instanceof IOException known ? known : new IOException(failed.getMessage(), failed);
+        LOG.warn("snapshot failed reason={}", cause.toString());
+        return cause instanceof IOException known ? known : new IOException(cause.getMessage(), cause);
     }
 
     /** A full disk is different: there will be space again, and no data is in doubt in the meantime. */
-    private static boolean isOfTheDisk(Exception failure) {
-        return FsyncFailedException.isBehind(failure)
+    private static boolean isDiskFailure(Exception failure) {
+        return FsyncFailedException.isCauseOf(failure)
                 || failure instanceof KeySpaceException stateFailure && !stateFailure.isOutOfSpace();
     }
 }

@@ -31,16 +31,16 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(VoteRequestProcessor.class);
 
     private final Supplier<LogId> lastEntry;
-    private final AtomicLong grantedNanos;
-    private final AtomicLong loggedReach = new AtomicLong();
+    private final AtomicLong voteGrantedNanos;
+    private final AtomicLong lastLoggedIndex = new AtomicLong();
 
     /**
      * @param lastEntry of this member's log; may be slightly out of date, because a pre-vote is not binding
-     * @param grantedNanos is set to the time of each vote and pre-vote that this member grants
+     * @param voteGrantedNanos is set to the time of each vote and pre-vote that this member grants
      */
-    VoteRequestProcessor(Executor executor, Supplier<LogId> lastEntry, AtomicLong grantedNanos) {
+    VoteRequestProcessor(Executor executor, Supplier<LogId> lastEntry, AtomicLong voteGrantedNanos) {
         super(executor);
-        this.grantedNanos = grantedNanos;
+        this.voteGrantedNanos = voteGrantedNanos;
         this.lastEntry = lastEntry;
     }
 
@@ -53,46 +53,47 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
                     .setGranted(false)
                     .build();
         }
-        Message answer = judged(service, request, super.processRequest0(service, request, done));
-        if (answer instanceof RequestVoteResponse response && response.getGranted()) {
-            grantedNanos.set(System.nanoTime());
+        Message engineResponse = reconsiderPreVote(service, request, super.processRequest0(service, request, done));
+        if (engineResponse instanceof RequestVoteResponse response && response.getGranted()) {
+            voteGrantedNanos.set(System.nanoTime());
         }
-        return answer;
+        return engineResponse;
     }
 
-    private Message judged(RaftServerService service, RequestVoteRequest request, Message answer) {
+    private Message reconsiderPreVote(RaftServerService service, RequestVoteRequest request, Message engineResponse) {
         boolean refused = request.getPreVote()
-                && answer instanceof RequestVoteResponse response
+                && engineResponse instanceof RequestVoteResponse response
                 && !response.getGranted()
                 && !response.hasErrorResponse();
-        return refused && couldVoteFor((NodeImpl) service, request, (RequestVoteResponse) answer)
-                ? ((RequestVoteResponse) answer).toBuilder().setGranted(true).build()
-                : answer;
+        return refused && couldVoteFor((NodeImpl) service, request, (RequestVoteResponse) engineResponse)
+                ? ((RequestVoteResponse) engineResponse)
+                        .toBuilder().setGranted(true).build()
+                : engineResponse;
     }
 
     private boolean hasLostEntries(RequestVoteRequest request) {
-        long reached = VoterMatchIndexField.toldIn(request);
-        long end = lastEntry.get().getIndex();
-        if (reached <= end) {
+        long knownMatchIndex = VoterMatchIndexField.read(request);
+        long lastIndex = lastEntry.get().getIndex();
+        if (knownMatchIndex <= lastIndex) {
             return false;
         }
-        if (loggedReach.getAndSet(reached) != reached) {
+        if (lastLoggedIndex.getAndSet(knownMatchIndex) != knownMatchIndex) {
             LOG.error(
                     "vote refused: this node's log ends at {}, but the candidate's log says that it had"
                             + " reached {}. This node has a stale data directory. Remedy: remove this node, and"
                             + " let it join again (raftkvctl runbook show join) candidate={}",
-                    end,
-                    reached,
+                    lastIndex,
+                    knownMatchIndex,
                     request.getServerId());
         }
         return true;
     }
 
-    private boolean couldVoteFor(NodeImpl node, RequestVoteRequest request, RequestVoteResponse answer) {
+    private boolean couldVoteFor(NodeImpl node, RequestVoteRequest request, RequestVoteResponse engineResponse) {
         return !node.getCurrentConf().contains(PeerId.parsePeer(request.getServerId()))
                 && node.getNodeState() == State.STATE_FOLLOWER
                 && node.getLeaderId() == null
-                && request.getTerm() >= answer.getTerm()
+                && request.getTerm() >= engineResponse.getTerm()
                 && new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(lastEntry.get()) >= 0;
     }
 }

@@ -16,29 +16,29 @@ import com.google.protobuf.UnknownFieldSet.Field;
  */
 final class VoterMatchIndexField {
     /** Far above the engine's own fields. */
-    private static final int FIELD = 1_000;
+    private static final int FIELD_NUMBER = 1_000;
 
     private VoterMatchIndexField() {}
 
-    static RequestVoteRequest tell(RequestVoteRequest request) {
+    static RequestVoteRequest attach(RequestVoteRequest request) {
         Node candidate = NodeManager.getInstance().get(request.getGroupId(), PeerId.parsePeer(request.getServerId()));
-        long reached =
+        long matchIndex =
                 candidate instanceof NodeImpl node && node.getServiceFactory() instanceof RaftkvServiceFactory services
-                        ? services.reachedBy(PeerId.parsePeer(request.getPeerId()))
+                        ? services.knownMatchIndex(PeerId.parsePeer(request.getPeerId()))
                         : 0;
-        return reached == 0 ? request : with(reached, request);
+        return matchIndex == 0 ? request : withMatchIndex(matchIndex, request);
     }
 
-    static RequestVoteRequest with(long reached, RequestVoteRequest request) {
-        UnknownFieldSet told = UnknownFieldSet.newBuilder()
-                .addField(FIELD, Field.newBuilder().addVarint(reached).build())
+    static RequestVoteRequest withMatchIndex(long matchIndex, RequestVoteRequest request) {
+        UnknownFieldSet fields = UnknownFieldSet.newBuilder()
+                .addField(FIELD_NUMBER, Field.newBuilder().addVarint(matchIndex).build())
                 .build();
-        return request.toBuilder().setUnknownFields(told).build();
+        return request.toBuilder().setUnknownFields(fields).build();
     }
 
     /** 0 where the candidate does not know. */
-    static long toldIn(RequestVoteRequest request) {
-        return request.getUnknownFields().getField(FIELD).getVarintList().stream()
+    static long read(RequestVoteRequest request) {
+        return request.getUnknownFields().getField(FIELD_NUMBER).getVarintList().stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(0);

@@ -29,17 +29,17 @@ import java.util.stream.Collectors;
  * because a restart cannot cure it.
  */
 final class Watchdog implements AutoCloseable {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     /** A slow disk may take many seconds to store a vote, and the engine's lock is held meanwhile. */
-    static final int SILENT_LOOKS_MAX = 15;
+    static final int MISSED_CHECKS_MAX = 15;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private final List<LivenessProbe> signs;
+    private final List<LivenessProbe> probes;
     private final LongSupplier applied;
     private final BooleanSupplier diskStalled;
     private final Consumer<Throwable> fatal;
-    private final ScheduledExecutorService looking =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("raft-watch"));
+    private final ScheduledExecutorService scheduler =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("raft-watch"));
     private Set<Long> deadlocked = Set.of();
     private long lastApplied;
 
@@ -47,61 +47,64 @@ final class Watchdog implements AutoCloseable {
      * @param applied index of the last entry
      * @param fatal gets an {@link EngineHangsException}
      */
-    Watchdog(List<LivenessProbe> signs, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
-        this.signs = signs;
+    Watchdog(List<LivenessProbe> probes, LongSupplier applied, BooleanSupplier diskStalled, Consumer<Throwable> fatal) {
+        this.probes = probes;
         this.applied = applied;
         this.diskStalled = diskStalled;
         this.fatal = fatal;
     }
 
     Watchdog start() {
-        looking.scheduleWithFixedDelay(this::look, LOOK_EVERY.toMillis(), LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+                this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return this;
     }
 
-    void look() {
+    void check() {
         Set<Long> now = deadlocked();
-        Set<Long> still = new HashSet<>(now);
-        still.retainAll(deadlocked); // whoever waits with a time limit finds a way out
+        Set<Long> stillDeadlocked = new HashSet<>(now);
+        stillDeadlocked.retainAll(deadlocked); // whoever waits with a time limit finds a way out
         deadlocked = now;
-        if (!still.isEmpty()) {
-            fatal.accept(hang("threads are deadlocked", thread -> still.contains(thread.getThreadId())));
+        if (!stillDeadlocked.isEmpty()) {
+            fatal.accept(
+                    hangException("threads are deadlocked", thread -> stillDeadlocked.contains(thread.getThreadId())));
             return;
         }
         long index = applied.getAsLong();
         boolean idle = index == lastApplied && !diskStalled.getAsBoolean();
         lastApplied = index;
-        signs.stream()
-                .filter(sign -> sign.isMissing(idle))
+        probes.stream()
+                .filter(livenessProbe -> livenessProbe.checkOverdue(idle))
                 .findFirst()
-                .ifPresent(sign -> fatal.accept(
-                        hang(sign.meaning, thread -> thread.getThreadName().equals(sign.thread))));
+                .ifPresent(livenessProbe -> fatal.accept(hangException(
+                        livenessProbe.failureMessage,
+                        thread -> thread.getThreadName().equals(livenessProbe.thread))));
     }
 
     private Set<Long> deadlocked() {
-        long[] found = threads.findDeadlockedThreads();
-        return found == null ? Set.of() : Arrays.stream(found).boxed().collect(Collectors.toSet());
+        long[] matches = threads.findDeadlockedThreads();
+        return matches == null ? Set.of() : Arrays.stream(matches).boxed().collect(Collectors.toSet());
     }
 
-    private EngineHangsException hang(String what, Predicate<ThreadInfo> hanging) {
-        List<ThreadInfo> found = Arrays.stream(threads.dumpAllThreads(false, false))
+    private EngineHangsException hangException(String description, Predicate<ThreadInfo> hanging) {
+        List<ThreadInfo> matches = Arrays.stream(threads.dumpAllThreads(false, false))
                 .filter(hanging)
                 .toList();
-        String names = found.stream()
+        String names = matches.stream()
                 .map(thread -> thread.getThreadName()
                         + (thread.getLockOwnerName() == null ? "" : " waits for " + thread.getLockOwnerName()))
                 .collect(Collectors.joining(", "));
-        StackTraceElement[] where = found.stream()
+        StackTraceElement[] stackTrace = matches.stream()
                 .limit(1)
                 .flatMap(thread -> Arrays.stream(thread.getStackTrace()))
                 .dropWhile(frame -> frame.getClassName().startsWith("java") // how a thread waits is no news
                         || frame.getClassName().startsWith("jdk"))
                 .toArray(StackTraceElement[]::new);
-        return new EngineHangsException(what + ": " + names, where);
+        return new EngineHangsException(description + ": " + names, stackTrace);
     }
 
     @Override
     public void close() {
-        looking.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -8,18 +8,18 @@ final class TokenSecretTest {
     private static final String OF_ZEROS = "raftkv_0000000000000000000000000000002C8GjS";
 
     @Test
-    void shouldHaveTheFormThatScannersLookFor() {
+    void shouldUseFormatThatSecretScannersRecognize() {
         assertThat(TokenSecret.of("0".repeat(30))).isEqualTo(OF_ZEROS);
         assertThat(TokenSecret.hash(OF_ZEROS)).startsWith("79f66d9caa2895f0").endsWith("ad083188");
         assertThat(TokenSecret.random()).matches("raftkv_[0-9A-Za-z]{36}").isNotEqualTo(TokenSecret.random());
     }
 
     @Test
-    void shouldNoticeEveryCutAndEveryMistypedLetter() {
-        assertThat(TokenSecret.isWhole(OF_ZEROS)).isTrue();
+    void shouldDetectEveryTruncationAndMistypedCharacter() {
+        assertThat(TokenSecret.hasValidChecksum(OF_ZEROS)).isTrue();
         for (int i = 0; i < OF_ZEROS.length(); i++) {
-            assertThat(TokenSecret.isWhole(OF_ZEROS.substring(0, i))).isFalse();
-            assertThat(TokenSecret.isWhole(OF_ZEROS.substring(0, i) + "x" + OF_ZEROS.substring(i + 1)))
+            assertThat(TokenSecret.hasValidChecksum(OF_ZEROS.substring(0, i))).isFalse();
+            assertThat(TokenSecret.hasValidChecksum(OF_ZEROS.substring(0, i) + "x" + OF_ZEROS.substring(i + 1)))
                     .isFalse();
         }
     }

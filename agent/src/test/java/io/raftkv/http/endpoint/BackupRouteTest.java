@@ -47,7 +47,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldSendEveryByteWithItsDigestBehind() throws Exception {
+    void shouldStreamArchiveWithDigestTrailer() throws Exception {
         FakeBackup backup = new FakeBackup(30);
         server.node.backup = () -> backup;
         ByteArrayOutputStream wanted = new ByteArrayOutputStream();
@@ -70,7 +70,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldEndTheConnectionInsteadOfTheAnswerWhenItFailsOnTheWay() throws IOException {
+    void shouldAbortConnectionOnMidStreamFailure() throws IOException {
         FakeBackup backup = new FakeBackup(10);
         backup.failure = new ApiException(ErrorCode.SUPERSEDED, "fenced");
         server.node.backup = () -> backup;
@@ -82,7 +82,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldSayWhyWhenThereIsNothingToSend() throws IOException {
+    void shouldReturnErrorWhenBackupCannotStart() throws IOException {
         server.node.backup = () -> {
             throw new ApiException(ErrorCode.SUPERSEDED, "the cluster went on without this node");
         };
@@ -95,7 +95,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldContinueTheBackupThatIsNamedInFull() throws IOException {
+    void shouldRequireCompleteParentParametersForIncrementalBackup() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         String id = "00000000-0000-4000-8000-000000000002";
         String whole = "/admin/backup?parent=b-1&cluster_id=" + id + "&epoch=7&after_term=3&after_index=12345678901";
@@ -113,7 +113,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldBeginWithTheOldestStateWhenAsked() throws IOException {
+    void shouldStartFromOldestStateOnRequest() throws IOException {
         server.node.backup = () -> new FakeBackup(1);
         assertThat(open("/admin/backup?from=oldest&consistency=stale").getResponseCode())
                 .isEqualTo(200);
@@ -128,7 +128,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldLetGoOfAClientThatDoesNotRead() throws IOException {
+    void shouldDisconnectStalledClient() throws IOException {
         FakeBackup backup = new FakeBackup(MANY);
         server.node.backup = () -> backup;
         try (Socket socket = request("/admin/backup?stall=1")) {
@@ -140,7 +140,7 @@ final class BackupRouteTest {
 
     /** Longer than a connection may be idle; once the answer is whole, that limit holds again. */
     @Test
-    void shouldWaitForAClientAsLongAsItAsks() throws Exception {
+    void shouldHonorRequestedStallTimeout() throws Exception {
         server.close();
         server = new TestServer();
         server.idleTimeout = Duration.ofMillis(300);
@@ -166,7 +166,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldLetGoOfAClientThatLeaves() throws IOException {
+    void shouldReleaseBackupWhenClientDisconnects() throws IOException {
         FakeBackup backup = new FakeBackup(MANY);
         server.node.backup = () -> backup;
         try (Socket socket = request("/admin/backup")) {
@@ -176,7 +176,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldRefuseAThirdBackupUntilOneOfTwoHasEnded() throws IOException {
+    void shouldAllowAtMostTwoConcurrentBackups() throws IOException {
         server.node.backup = () -> new FakeBackup(MANY);
         try (Socket first = request("/admin/backup");
                 Socket second = request("/admin/backup")) {
@@ -195,7 +195,7 @@ final class BackupRouteTest {
     }
 
     @Test
-    void shouldKeepToTheGivenRate() throws IOException {
+    void shouldThrottleToRequestedRate() throws IOException {
         server.node.backup = () -> new FakeBackup(6);
         long begun = System.nanoTime();
         assertThat(open("/admin/backup?rate=1000").getInputStream().readAllBytes())

@@ -44,7 +44,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldKeepThePlaceOfASessionThatRepeatsItsWait() throws IOException {
+    void shouldKeepQueuePositionWhenSessionRetries() throws IOException {
         start();
         client.post("/sessions", "");
         assertThat(client.put("/keys/lock?session=1&wait=1ms", "early", ABSENT).status())
@@ -59,7 +59,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldServeWaitersInTheirOrderWithOneWriteEach() throws IOException {
+    void shouldServeWaitersInFifoOrderWithOneWriteEach() throws IOException {
         start();
         List<RawClient> line = List.of(waiting("a"), waiting("b"), waiting("c"));
 
@@ -75,7 +75,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldAnswerAtOnceWhenTheKeyIsFreeAndWith412AfterTheTime() throws IOException {
+    void shouldAcquireFreeKeyImmediatelyAndReturn412OnTimeout() throws IOException {
         start();
 
         assertThat(client.put("/keys/free?wait=10m", "v", ABSENT).status()).isEqualTo(201);
@@ -89,7 +89,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldGiveTheLockToTheNextWhenAWaiterHasLeft() throws IOException {
+    void shouldSkipDisconnectedWaiter() throws IOException {
         start();
         RawClient leaving = waiting("gone");
         RawClient staying = waiting("here");
@@ -103,7 +103,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldWaitOnAFollowerWhoseStateIsBehindForLongerThanARequestMayTake() throws IOException {
+    void shouldWaitBeyondRequestTimeoutOnLaggingFollower() throws IOException {
         TestServer leader = new TestServer().start();
         opened.add(leader);
         leader.kv.set("lock", "first");
@@ -125,7 +125,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldEndWaitingWithTheTokenAndWithTheNode() throws IOException {
+    void shouldEndWaitWhenTokenIsRevokedOrNodeDrains() throws IOException {
         server.authenticator = Tokens.authenticator(server.tokens);
         start();
         String kept = server.tokens.issue(new Grant(Role.WRITE, "lock"));
@@ -142,7 +142,7 @@ final class LockWaitQueueTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotWait() throws IOException {
+    void shouldRejectInvalidWaitRequests() throws IOException {
         start();
 
         assertThat(client.put("/keys/lock?wait=1s", "v").text()).contains("needs the header If-None-Match: *");

@@ -32,12 +32,12 @@ final class StartupServerTest {
     private Path directory;
 
     @Test
-    void shouldSayWhatItWaitsForAndServeNothingElse() throws Exception {
+    void shouldReportWaitReasonAndServeNothingElse() throws Exception {
         int port = FreePorts.next();
         try (StartupServer server = new StartupServer(config(port), Optional.empty())) {
             assertThatThrownBy(() -> RawClient.connect(port)).isInstanceOf(IOException.class);
-            server.say("joining", "asks node1");
-            server.say("joining", "node1 answered 503");
+            server.reportStatus("joining", "asks node1");
+            server.reportStatus("joining", "node1 answered 503");
             Await.until("the first answer, however starved the machine is", () -> answers(port));
             try (RawClient client = RawClient.connect(port)) {
                 for (String probe : new String[] {"/health", "/ready"}) {
@@ -58,14 +58,14 @@ final class StartupServerTest {
 
     /** A script that waits for /ready with a plain curl would wait for ever. */
     @Test
-    void shouldLeaveNobodyWaitingWhoConnectsWhileItEnds() throws Exception {
+    void shouldCloseConnectionsOpenedDuringShutdown() throws Exception {
         int port = FreePorts.next();
         AgentConfig config = config(port);
         for (int round = 0; round < 40; round++) {
             List<Socket> callers = new CopyOnWriteArrayList<>();
             Thread calling;
             try (StartupServer server = new StartupServer(config, Optional.empty())) {
-                server.say("joining", "asks node1");
+                server.reportStatus("joining", "asks node1");
                 calling = DaemonThreads.start("calling", () -> connectUntilRefused(port, callers));
                 Await.until("some have connected", () -> !callers.isEmpty());
             }

@@ -73,9 +73,9 @@ public final class VerifiedClients implements AutoCloseable {
         long origin = operations.get(0).invoked();
         Files.write(
                 file, (Iterable<String>) operations.stream().map(operation -> operation.describe(origin))::iterator);
-        for (CheckMode evidence : CheckMode.values()) {
-            Verdict verdict = HistoryChecker.check(operations, evidence);
-            System.out.println("by " + evidence + ": " + verdict);
+        for (CheckMode checkMode : CheckMode.values()) {
+            Verdict verdict = HistoryChecker.check(operations, checkMode);
+            System.out.println("by " + checkMode + ": " + verdict);
             assertThat(verdict).as("history in %s", file).isInstanceOf(Verdict.Linearizable.class);
         }
         followers.ifPresent(

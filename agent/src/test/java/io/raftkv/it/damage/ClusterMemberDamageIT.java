@@ -35,7 +35,7 @@ class ClusterMemberDamageIT {
     private int putBack;
 
     @Test
-    void shouldHaveTheAcknowledgedStateAtEveryNodeThatServes() throws IOException {
+    void shouldKeepAcknowledgedStateOnEveryServingNode() throws IOException {
         cluster.equip(node -> node.set("wal.segment_size", "64KiB"));
         List<TestNode> nodes = cluster.voters(3);
         write(nodes.get(0), 60);

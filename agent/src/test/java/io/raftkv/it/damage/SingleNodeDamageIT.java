@@ -26,7 +26,7 @@ class SingleNodeDamageIT {
     private final List<String> contents = new ArrayList<>();
 
     @Test
-    void shouldServeWhatWasAcknowledgedOrRefuse() throws IOException {
+    void shouldServeAcknowledgedWritesOrRefuseToStart() throws IOException {
         TestNode node = cluster.newNode("node1")
                 .set("raft.enabled", "false")
                 .set("wal.segment_size", "64KiB")

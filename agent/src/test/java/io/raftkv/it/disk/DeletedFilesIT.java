@@ -46,7 +46,7 @@ final class DeletedFilesIT {
     }
 
     @Test
-    void shouldLeaveTheClusterAndLoseNothingWhicheverNodeItIs() throws IOException {
+    void shouldLeaveClusterWithoutDataLossAsLeaderOrFollower() throws IOException {
         cluster.voters(5);
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(100);
@@ -83,7 +83,7 @@ final class DeletedFilesIT {
     }
 
     @Test
-    void shouldKeepWhatItHoldsReadableWhereItIsTheLastCopy() throws IOException {
+    void shouldKeepServingReadsWhenHoldingTheLastCopy() throws IOException {
         cluster.equip(each -> each.set("wal.segment_size", "64KiB"));
         TestNode node = cluster.single();
         for (int i = 0; i < 100; i++) {
@@ -117,7 +117,7 @@ final class DeletedFilesIT {
 
     /** Their votes have no file to go to. */
     @Test
-    void shouldSurviveAnElectionWhereTheOpenFilesAreTheLastCopies() throws IOException {
+    void shouldSurviveElectionWhenOpenFilesAreTheLastCopies() throws IOException {
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();
         assertThat(leader.put("kept", "1").status()).isEqualTo(201);
@@ -138,7 +138,7 @@ final class DeletedFilesIT {
 
     /** Each of the two would count on the other. */
     @Test
-    void shouldNotLeaveTogetherWhereOneHasToStay() throws IOException {
+    void shouldNotExitTogetherWhenOneNodeIsNeededForQuorum() throws IOException {
         List<TestNode> nodes = cluster.voters(3);
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(100);

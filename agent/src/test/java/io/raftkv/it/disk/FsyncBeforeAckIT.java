@@ -32,7 +32,7 @@ class FsyncBeforeAckIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
-    void shouldAnswerOnlyOnceAMajorityHasForcedTheEntry(int nodes) throws IOException {
+    void shouldAcknowledgeOnlyAfterQuorumHasFsyncedTheEntry(int nodes) throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         if (nodes == 1) {
             cluster.single();

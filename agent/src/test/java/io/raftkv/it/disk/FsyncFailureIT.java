@@ -38,7 +38,8 @@ class FsyncFailureIT {
         "snapshot, false, */snapshots/*",
         "snapshot, false, */snapshots/*.sst"
     })
-    void shouldEndALoneNodeWithoutAcknowledging(String what, boolean forGood, String pattern) throws IOException {
+    void shouldExitSingleNodeWithoutAcknowledgingTheWrite(String what, boolean forGood, String pattern)
+            throws IOException {
         TestNode node = lone();
         DiskProbe probe = probes.get(node);
         try (Writer writer = Writer.start(cluster, 2)) {
@@ -66,7 +67,7 @@ class FsyncFailureIT {
 
     /** The write that was on its way may have happened; nobody was told that it has. */
     @Test
-    void shouldNeverAcknowledgeTheWriteConcerned() throws IOException {
+    void shouldNeverAcknowledgeTheAffectedWrite() throws IOException {
         TestNode node = lone();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
         probes.get(node).failOnce(Fault.FORCE, "*.wal");
@@ -81,7 +82,7 @@ class FsyncFailureIT {
     }
 
     @Test
-    void shouldEndANodeThatCannotStoreItsTerm() throws IOException {
+    void shouldExitWhenTermCannotBePersisted() throws IOException {
         TestNode node = lone();
         assertThat(node.put("before", "1").status()).isEqualTo(201);
         node.terminate();
@@ -96,7 +97,7 @@ class FsyncFailureIT {
     }
 
     @Test
-    void shouldGoOnWithTheOtherTwo() throws IOException {
+    void shouldContinueWithRemainingTwoNodes() throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);
 
@@ -130,7 +131,7 @@ class FsyncFailureIT {
 
     /** A vote that the disk did not take is not given: the candidate wins without it, or not at all. */
     @Test
-    void shouldEndAVoterThatCannotStoreItsVoteAndElectWithoutIt() throws IOException {
+    void shouldExitVoterThatCannotPersistVoteAndElectWithoutIt() throws IOException {
         cluster.equip(node -> probes.put(node, DiskProbe.on(node)));
         cluster.voters(3);
         TestNode leader = cluster.awaitLeader();

@@ -47,7 +47,7 @@ class FullDiskIT {
     }
 
     @Test
-    void shouldRefuseWhatGrowsBelowTheReserveAndTakeItAgainWhenThereIsRoom() throws IOException {
+    void shouldRejectPutsBelowDiskReserveUntilSpaceIsFreed() throws IOException {
         start("16MiB");
         write(20, 100);
 
@@ -77,7 +77,7 @@ class FullDiskIT {
 
     /** One key, written again and again: few operations, but much log. */
     @Test
-    void shouldMakeRoomItselfWhereItsLogTakesTheSpace() throws IOException {
+    void shouldCompactWalToFreeDiskSpace() throws IOException {
         node.set("wal.compaction_margin", "0")
                 .set("storage.snapshot_min_interval", "1s")
                 .set("limits.memory", "256MiB");
@@ -132,7 +132,7 @@ class FullDiskIT {
 
     /** One node's disk fills up while the others have room: that must not be the operator's problem at night. */
     @Test
-    void shouldHandLeadershipToANodeWithRoom() throws IOException {
+    void shouldTransferLeadershipToNodeWithDiskSpace() throws IOException {
         node.set("storage.reserve", "16MiB");
         cluster.joining("node2", node);
         cluster.joining("node3", node);
@@ -153,7 +153,7 @@ class FullDiskIT {
 
     /** Nothing is kept in reserve, and clients write until the last block is gone. */
     @Test
-    void shouldLoseNothingWhereTheDiskReallyRunsFull() throws IOException {
+    void shouldLoseNoWritesWhenDiskFillsCompletely() throws IOException {
         start("0");
         write(20, 100);
         disks.of(node).fillLeaving(2 * MEBIBYTE);
@@ -172,7 +172,7 @@ class FullDiskIT {
     }
 
     @Test
-    void shouldEndWhenTheKernelSetsItsFileSystemReadOnly() throws IOException {
+    void shouldExitWhenFileSystemBecomesReadOnly() throws IOException {
         start("1MiB");
         write(20, 100);
 

@@ -31,7 +31,7 @@ class PartialWriteIT {
     }
 
     @Test
-    void shouldGoOnWritingWhereTheKernelTookOnlyHalf() throws IOException {
+    void shouldCompleteShortWrites() throws IOException {
         probe.failAlways(Fault.SHORT, "*/data/*");
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(200);
@@ -47,7 +47,7 @@ class PartialWriteIT {
     }
 
     @Test
-    void shouldEndOnAWriteThatTearsAndCutWhatItLeft() throws IOException {
+    void shouldExitOnTornWriteAndTruncateItOnRestart() throws IOException {
         try (Writer writer = Writer.start(cluster, 2)) {
             writer.awaitMore(50);
             probe.failAlways(Fault.TEAR, "*.wal");

@@ -103,8 +103,8 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWhatIsNotABatchAndChangeNothing(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldRejectMalformedBatchWithoutWriting(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             long before = client.stateRevision();
             for (Map.Entry<String, String> body : malformed().entrySet()) {
                 RawClient.Answer answer = client.batch(body.getKey());
@@ -122,8 +122,8 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseTextThatIsNoUtf8(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldRejectInvalidUtf8(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             long before = client.stateRevision();
             for (int[] bytes :
                     new int[][] {{0xff}, {0xc0, 0xaf}, {0xed, 0xa0, 0x80}, {0xf5, 0x80, 0x80, 0x80}, {0xe2, 0x82}}) {
@@ -144,10 +144,10 @@ abstract class BatchInputContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeABatchOfTheFullSizeAndNoLargerOne(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldAcceptBatchOnlyUpToMaximumSize(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             int max = 1 << 20;
-            String head = "{\"operations\":[{\"op\":\"put\",\"key\":\"batch-full-" + side + "\",\"value\":\"";
+            String head = "{\"operations\":[{\"op\":\"put\",\"key\":\"batch-full-" + targetRole + "\",\"value\":\"";
             String tail = "\"}]}";
             String full = head + "v".repeat(max - head.length() - tail.length()) + tail;
             assertThat(client.batch(full).status()).isEqualTo(200);
@@ -158,7 +158,7 @@ abstract class BatchInputContract {
             // As many operations as fit: they take one entry and as many revisions.
             StringBuilder many = new StringBuilder("{\"operations\":[");
             int count = 0;
-            String operation = "{\"op\":\"put\",\"key\":\"m" + side + "/%05d\",\"value\":\"\"}";
+            String operation = "{\"op\":\"put\",\"key\":\"m" + targetRole + "/%05d\",\"value\":\"\"}";
             while (many.length() + operation.length() + 4 < max) {
                 many.append(count == 0 ? "" : ",").append(String.format(operation, count++));
             }
@@ -166,18 +166,18 @@ abstract class BatchInputContract {
             assertThat(answer.status()).as("%.200s", answer.text()).isEqualTo(200);
             assertThat(answer.json().path("results")).hasSize(count);
             assertThat(answer.json().path("revision").asLong()).isEqualTo(before + count);
-            assertThat(client.json("/keys?limit=1&reverse=true&prefix=m" + side + "/")
+            assertThat(client.json("/keys?limit=1&reverse=true&prefix=m" + targetRole + "/")
                             .path("keys")
                             .get(0)
                             .asText())
-                    .isEqualTo(String.format("m" + side + "/%05d", count - 1));
+                    .isEqualTo(String.format("m" + targetRole + "/%05d", count - 1));
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldLimitKeysInBytes(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldLimitKeysInBytes(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             String longest = "\u00e9".repeat(2048);
             String batch = "{\"operations\":[{\"op\":\"delete\",\"key\":\"%s\"}]}";
             assertThat(client.batch(String.format(batch, longest)).status()).isEqualTo(200);

@@ -31,16 +31,16 @@ abstract class BatchesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDoAllOrNothingAsAModelDoes(TargetRole side) throws IOException {
+    void shouldApplyAtomicallyAndMatchModel(TargetRole targetRole) throws IOException {
         long seed = Campaign.of("batches against a model", 1, 1).firstSeed();
-        System.out.println("batches against a model, " + side + ": " + BATCHES + " batches, seed " + seed);
-        Random random = new Random(seed * 31 + side.ordinal());
-        try (ApiClient client = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
+        System.out.println("batches against a model, " + targetRole + ": " + BATCHES + " batches, seed " + seed);
+        Random random = new Random(seed * 31 + targetRole.ordinal());
+        try (ApiClient client = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
             List<Bytes> keys = new ArrayList<>();
             for (int i = 0; i < KEYS; i++) {
                 keys.add(Keys.join(
-                        Keys.of("batch-" + side + "/"), i % 2 == 0 ? Keys.of("" + i) : Keys.random(random, 6)));
+                        Keys.of("batch-" + targetRole + "/"), i % 2 == 0 ? Keys.of("" + i) : Keys.random(random, 6)));
             }
             Map<Bytes, Value> model = new TreeMap<>();
             for (int i = 0; i < BATCHES; i++) {

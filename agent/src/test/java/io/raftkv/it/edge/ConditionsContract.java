@@ -64,7 +64,7 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldJudgeEveryConditionAsTheRfcDoes(TargetRole side) throws IOException {
+    void shouldEvaluateEveryConditionPerRfc9110(TargetRole targetRole) throws IOException {
         List<String[]> cases = new ArrayList<>();
         for (String value : HEADERS) {
             cases.add(new String[] {value, null});
@@ -75,8 +75,8 @@ abstract class ConditionsContract {
                 cases.add(new String[] {first, second});
             }
         }
-        try (ApiClient client = AGENTS.client(side)) {
-            Subject subject = new Subject(client, "conditions-" + side);
+        try (ApiClient client = AGENTS.client(targetRole)) {
+            Subject subject = new Subject(client, "conditions-" + targetRole);
             for (State state : State.values()) {
                 for (String[] headers : cases) {
                     for (String method : List.of("GET", "HEAD", "PUT", "DELETE")) {
@@ -89,9 +89,9 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWhatIsNoListOfTagsAndChangeNothing(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
-            long revision = client.written("malformed-" + side, "kept");
+    void shouldRejectMalformedTagListWithoutWriting(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
+            long revision = client.written("malformed-" + targetRole, "kept");
             long before = client.stateRevision();
             for (String value : MALFORMED) {
                 for (String header : List.of("If-Match: ", "If-None-Match: ")) {
@@ -99,7 +99,10 @@ abstract class ConditionsContract {
                             header + value.replace("R", Long.toString(revision)).replace("S", "1");
                     for (String method : List.of("GET", "PUT", "DELETE")) {
                         RawClient.Answer answer = client.request(
-                                method, "/keys/malformed-" + side, method.equals("PUT") ? new byte[1] : null, line);
+                                method,
+                                "/keys/malformed-" + targetRole,
+                                method.equals("PUT") ? new byte[1] : null,
+                                line);
                         assertThat(answer.status()).as("%s %s", method, line).isEqualTo(400);
                         assertThat(answer.text()).contains(header.substring(0, header.indexOf(':')));
                     }
@@ -111,9 +114,9 @@ abstract class ConditionsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeOneHeaderSentTwiceAsOneList(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
-            String key = "twice-" + side;
+    void shouldCombineRepeatedHeadersIntoOneList(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
+            String key = "twice-" + targetRole;
             long revision = client.written(key, "first");
             RawClient.Answer written = client.put(key, "second", "If-Match: \"1\"", "If-Match: \"" + revision + "\"");
             assertThat(written.status()).as(written.text()).isEqualTo(201);

@@ -104,7 +104,7 @@ final class CredentialKindsIT {
     private record Way(String name, TestNode node, String headers) {}
 
     @Test
-    void shouldRefuseWhatDoesNotSufficeAndGiveNothingAway() throws IOException {
+    void shouldRejectInsufficientCredentialsWithoutLeakingSecrets() throws IOException {
         TestNode ofAnother = withTokens(another.newNode("node1"))
                 .set("raft.enabled", "false")
                 .launch();
@@ -120,12 +120,12 @@ final class CredentialKindsIT {
         List<Object> before = standing();
 
         List<Way> ways = ways();
-        shouldTakeTheProofOfAMember(ways.get(ways.size() - 1));
-        shouldRefuseEverywhere(ways);
+        shouldAcceptMemberForwardingProof(ways.get(ways.size() - 1));
+        shouldRejectOnEveryProtectedRoute(ways);
 
         assertThat(standing()).isEqualTo(before);
-        shouldShowNoNameInPublic();
-        shouldKeepNoSecret();
+        shouldExposeNoPrivateNamesOnPublicRoutes();
+        shouldLeaveNoSecretsInFilesOrProcessList();
     }
 
     private static TestNode withTokens(TestNode node) {
@@ -273,7 +273,7 @@ final class CredentialKindsIT {
     }
 
     /** Or the last way would be just one more forgery. */
-    private void shouldTakeTheProofOfAMember(Way forwarded) throws IOException {
+    private void shouldAcceptMemberForwardingProof(Way forwarded) throws IOException {
         try (Client client = new Client(InetAddress.getLoopbackAddress())) {
             client.ask(forwarded, "Bearer " + writer, "GET /admin/config");
         }
@@ -283,7 +283,7 @@ final class CredentialKindsIT {
         assertThat(newest.at("/entries/0/forwarded_for").asText()).isEqualTo("127.0.0.1");
     }
 
-    private void shouldRefuseEverywhere(List<Way> ways) throws IOException {
+    private void shouldRejectOnEveryProtectedRoute(List<Way> ways) throws IOException {
         Map<String, String> notValid = new HashMap<>();
         for (int i = 0; i < kinds.size(); i++) {
             Kind kind = kinds.get(i);
@@ -352,7 +352,7 @@ final class CredentialKindsIT {
         return standing;
     }
 
-    private void shouldShowNoNameInPublic() {
+    private void shouldExposeNoPrivateNamesOnPublicRoutes() {
         for (TestNode node : cluster.nodes()) {
             for (String route : routes.keySet()) {
                 if (route.startsWith("GET") && routes.get(route).contains("public")) {
@@ -366,7 +366,7 @@ final class CredentialKindsIT {
     }
 
     /** A token's hash is where its secret would be, so finding that shows that the right bytes are searched. */
-    private void shouldKeepNoSecret() throws IOException {
+    private void shouldLeaveNoSecretsInFilesOrProcessList() throws IOException {
         String hash = TokenSecret.hash(writer);
         for (TestNode node : cluster.nodes()) {
             String processes = cluster.shell("ps -ww -o args= -p " + node.pid() + " --ppid " + node.pid());

@@ -72,10 +72,10 @@ abstract class ErrorResponsesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswer405WithAllowForEveryRouteAndEveryOtherMethod(TargetRole side) throws IOException {
+    void shouldReturn405WithAllowForEveryUnsupportedMethod(TargetRole targetRole) throws IOException {
         assertThat(document.methods()).hasSizeGreaterThan(15);
         int asked = 0;
-        try (ApiClient client = AGENTS.client(side)) {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             for (Map.Entry<String, Set<String>> route : document.methods().entrySet()) {
                 String path = route.getKey().replace("{key}", "a");
                 for (String method : METHODS) {
@@ -98,8 +98,8 @@ abstract class ErrorResponsesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswer404ForUnknownPathsWithEveryMethod(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldReturn404ForUnknownPathsWithEveryMethod(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             for (String path : UNKNOWN) {
                 for (String method : List.of("GET", "HEAD", "PUT", "POST", "DELETE")) {
                     RawClient.Answer answer = client.request(
@@ -116,7 +116,7 @@ abstract class ErrorResponsesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldNameTheParameterThatIsUnknownTwiceOrMalformed(TargetRole side) throws IOException {
+    void shouldNameUnknownDuplicateOrMalformedParameter(TargetRole targetRole) throws IOException {
         Map<String, List<String>> malformed = new HashMap<>(Map.of(
                 "consistency", List.of("", "Stale", "STALE", "strong", "stale%00", "%ff", "stale,linearizable"),
                 "limit",
@@ -172,7 +172,7 @@ abstract class ErrorResponsesContract {
         for (String ofContinuation : List.of("parent", "cluster_id", "epoch", "after_term", "after_index")) {
             malformed.put(ofContinuation, List.of("", "-1", "x", "b-20261122T020001Z"));
         }
-        try (ApiClient client = AGENTS.client(side)) {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             for (Map.Entry<String, List<String>> route : document.parameters().entrySet()) {
                 String method = route.getKey().split(" ")[0];
                 String path = route.getKey().split(" ")[1].replace("{key}", "never-written");
@@ -203,8 +203,8 @@ abstract class ErrorResponsesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldEchoGoodRequestIdsAndReplaceHostileOnes(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldEchoValidRequestIdsAndReplaceUnsafeIds(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
             for (String good : List.of("a", "5f0c1a2b3c-1d", "x".repeat(128), "{}[]<>&%00;'`$(id)", "~")) {
                 assertId(client, good, good);
             }
@@ -221,7 +221,7 @@ abstract class ErrorResponsesContract {
                 assertId(client, hostile, null);
             }
         }
-        assertThat(AGENTS.node(side).logText()).doesNotContain("forged=yes");
+        assertThat(AGENTS.node(targetRole).logText()).doesNotContain("forged=yes");
     }
 
     private static void assertId(ApiClient client, String sent, String expected) throws IOException {

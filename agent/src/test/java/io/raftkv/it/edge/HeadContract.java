@@ -25,20 +25,20 @@ abstract class HeadContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswerHeadAsGetWithoutTheContent(TargetRole side) throws IOException {
-        try (ApiClient client = AGENTS.client(side)) {
-            long revision = client.written("head-" + side, "value of some length");
-            client.written("head-empty-" + side, "");
+    void shouldRespondToHeadLikeGetWithoutBody(TargetRole targetRole) throws IOException {
+        try (ApiClient client = AGENTS.client(targetRole)) {
+            long revision = client.written("head-" + targetRole, "value of some length");
+            client.written("head-empty-" + targetRole, "");
             for (String target : List.of(
-                    "/keys/head-" + side,
-                    "/keys/head-" + side + "?consistency=stale",
-                    "/keys/head-empty-" + side,
+                    "/keys/head-" + targetRole,
+                    "/keys/head-" + targetRole + "?consistency=stale",
+                    "/keys/head-empty-" + targetRole,
                     "/keys/head-absent",
                     "/keys/",
                     "/keys/%zz",
                     "/keys/" + "k".repeat(4097),
                     "/keys/a?x=1",
-                    "/keys?prefix=head-" + side,
+                    "/keys?prefix=head-" + targetRole,
                     "/keys?prefix=head&values=true",
                     "/keys?limit=x",
                     "/nowhere",
@@ -55,9 +55,9 @@ abstract class HeadContract {
                     "/admin/log-level")) {
                 assertSame(client, target);
             }
-            assertSame(client, "/keys/head-" + side, "If-Match: \"1\"");
-            assertSame(client, "/keys/head-" + side, "If-None-Match: \"" + revision + "\"");
-            assertSame(client, "/keys/head-" + side, "If-Match: garbage");
+            assertSame(client, "/keys/head-" + targetRole, "If-Match: \"1\"");
+            assertSame(client, "/keys/head-" + targetRole, "If-None-Match: \"" + revision + "\"");
+            assertSame(client, "/keys/head-" + targetRole, "If-Match: garbage");
             assertSame(client, "/keys/head-absent", "If-Match: *");
         }
     }

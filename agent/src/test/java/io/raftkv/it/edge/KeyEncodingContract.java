@@ -27,10 +27,10 @@ abstract class KeyEncodingContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepEveryByteApartInEverySpelling(TargetRole side) throws IOException {
-        try (ApiClient writer = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
-            Bytes prefix = Keys.of("byte-" + side + "/");
+    void shouldDistinguishEveryByteValueInEveryEncoding(TargetRole targetRole) throws IOException {
+        try (ApiClient writer = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
+            Bytes prefix = Keys.of("byte-" + targetRole + "/");
             for (int b = 0; b < 256; b++) {
                 Bytes key = Keys.join(prefix, Keys.ofBytes(b));
                 put(writer, Keys.percent(key, b % 2 == 0), "value " + b);
@@ -46,12 +46,12 @@ abstract class KeyEncodingContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakePathsThatOthersWouldNormalize(TargetRole side) throws IOException {
-        try (ApiClient writer = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
+    void shouldNotNormalizeKeyPaths(TargetRole targetRole) throws IOException {
+        try (ApiClient writer = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
             Map<String, Bytes> targets = targets();
             for (Map.Entry<String, Bytes> target : targets.entrySet()) {
-                String value = side + " " + target.getKey();
+                String value = targetRole + " " + target.getKey();
                 put(writer, target.getKey(), value);
                 assertThat(reader.get("/keys/" + target.getKey()).text()).isEqualTo(value);
                 assertReadAndDeleted(target.getValue(), value, writer, reader, true);
@@ -61,11 +61,11 @@ abstract class KeyEncodingContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepRandomBytes(TargetRole side) throws IOException {
+    void shouldRoundTripRandomBinaryKeys(TargetRole targetRole) throws IOException {
         long seed = Campaign.of("random keys", 1, 1).firstSeed();
-        Random random = new Random(seed + side.ordinal());
-        try (ApiClient writer = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
+        Random random = new Random(seed + targetRole.ordinal());
+        try (ApiClient writer = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
             for (int i = 0; i < RANDOM_KEYS; i++) {
                 Bytes key = Keys.random(random, i % 10 == 0 ? KEY_BYTES_MAX : 40);
                 put(writer, Keys.percent(key, random.nextBoolean()), "value " + i);
@@ -76,9 +76,9 @@ abstract class KeyEncodingContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeTheLongestKeyAndNotAByteMore(TargetRole side) throws IOException {
-        try (ApiClient writer = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
+    void shouldAcceptKeysOnlyUpToMaximumSize(TargetRole targetRole) throws IOException {
+        try (ApiClient writer = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
             for (int b : new int[] {'k', 0, 0xff, '/', '%'}) {
                 byte[] longest = new byte[KEY_BYTES_MAX];
                 java.util.Arrays.fill(longest, (byte) b);

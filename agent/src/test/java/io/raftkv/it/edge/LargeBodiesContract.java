@@ -26,9 +26,9 @@ abstract class LargeBodiesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseWithoutGrowing(TargetRole side) throws Exception {
-        TestNode node = AGENTS.node(side);
-        try (ApiClient watch = AGENTS.client(side)) {
+    void shouldRejectWithoutMemoryGrowth(TargetRole targetRole) throws Exception {
+        TestNode node = AGENTS.node(targetRole);
+        try (ApiClient watch = AGENTS.client(targetRole)) {
             String keys = watch.get("/keys?limit=1000").text();
             ProcessMemory before = ProcessMemory.of(node);
             ProcessMemory.forgetPeak(node);
@@ -36,7 +36,7 @@ abstract class LargeBodiesContract {
             List<Thread> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 boolean chunked = i % 2 == 0;
-                String target = i % 4 < 2 ? "PUT /keys/large-" + side : "POST /batch";
+                String target = i % 4 < 2 ? "PUT /keys/large-" + targetRole : "POST /batch";
                 Thread client = new Thread(() -> refusals.add(send(node, target, chunked)));
                 client.start();
                 clients.add(client);
@@ -48,7 +48,7 @@ abstract class LargeBodiesContract {
                     .hasSize(CLIENTS)
                     .allMatch(answer -> answer.contains(" 413 ") && answer.contains("TOO_LARGE"));
             long grown = ProcessMemory.of(node).peakResidentBytes() - before.residentBytes();
-            System.out.printf("64 MB bodies, %s: %d at once, grown by %d MiB%n", side, CLIENTS, grown >> 20);
+            System.out.printf("64 MB bodies, %s: %d at once, grown by %d MiB%n", targetRole, CLIENTS, grown >> 20);
             assertThat(grown).isLessThan(GROWTH_BYTES_MAX);
             assertThat(watch.get("/keys?limit=1000").text()).isEqualTo(keys).doesNotContain("large-");
         }

@@ -32,11 +32,11 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldAnswerEveryQueryAsTheModelDoes(TargetRole side) throws IOException {
-        Random random = random("listings", side);
-        Bytes root = Keys.of("list-" + side + "/");
-        try (ApiClient writer = AGENTS.client(side);
-                ApiClient reader = AGENTS.client(side.other())) {
+    void shouldMatchModelForEveryQuery(TargetRole targetRole) throws IOException {
+        Random random = random("listings", targetRole);
+        Bytes root = Keys.of("list-" + targetRole + "/");
+        try (ApiClient writer = AGENTS.client(targetRole);
+                ApiClient reader = AGENTS.client(targetRole.other())) {
             ListModel model = filled(writer, random, root);
             awaitStale(reader, writer);
             for (int i = 0; i < QUERIES; i++) {
@@ -49,10 +49,10 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldVisitEachKeyExactlyOnceByCursor(TargetRole side) throws IOException {
-        Random random = random("walks", side);
-        Bytes root = Keys.of("walk-" + side + "/");
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldVisitEachKeyExactlyOnceByCursor(TargetRole targetRole) throws IOException {
+        Random random = random("walks", targetRole);
+        Bytes root = Keys.of("walk-" + targetRole + "/");
+        try (ApiClient client = AGENTS.client(targetRole)) {
             ListModel model = filled(client, random, root);
             for (int i = 0; i < WALKS; i++) {
                 ListModel.Query drawn = model.query(random, root);
@@ -76,11 +76,11 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldGoOnBehindTheCursorWhateverChangedMeanwhile(TargetRole side) throws IOException {
-        Random random = random("changes under a cursor", side);
-        Bytes root = Keys.of("moving-" + side + "/");
-        try (ApiClient client = AGENTS.client(side);
-                ApiClient other = AGENTS.client(side.other())) {
+    void shouldResumeAfterCursorDespiteInterveningChanges(TargetRole targetRole) throws IOException {
+        Random random = random("changes under a cursor", targetRole);
+        Bytes root = Keys.of("moving-" + targetRole + "/");
+        try (ApiClient client = AGENTS.client(targetRole);
+                ApiClient other = AGENTS.client(targetRole.other())) {
             ListModel model = filled(client, random, root);
             for (boolean reverse : new boolean[] {false, true}) {
                 ListModel.Query query = new ListModel.Query(root, null, null, 20, reverse, true);
@@ -111,12 +111,12 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseCursorsThatNobodyReturned(TargetRole side) throws IOException {
-        Random random = random("foreign cursors", side);
-        Bytes root = Keys.of("cursor-" + side + "/");
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldRejectInvalidCursors(TargetRole targetRole) throws IOException {
+        Random random = random("foreign cursors", targetRole);
+        Bytes root = Keys.of("cursor-" + targetRole + "/");
+        try (ApiClient client = AGENTS.client(targetRole)) {
             for (String key : List.of("a", "b", "c")) {
-                client.written("cursor-" + side + "/" + key, key);
+                client.written("cursor-" + targetRole + "/" + key, key);
             }
             ListModel.Query query = new ListModel.Query(root, null, null, 1, false, null);
             String cursor =
@@ -167,14 +167,14 @@ abstract class ListingsContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldNotTakeAKeyThatIsNoTextForOneThatSpellsIt(TargetRole side) throws IOException {
-        String root = "spelling-" + side + "/";
-        try (ApiClient client = AGENTS.client(side)) {
+    void shouldDistinguishBinaryKeyFromItsPercentEncodedText(TargetRole targetRole) throws IOException {
+        String root = "spelling-" + targetRole + "/";
+        try (ApiClient client = AGENTS.client(targetRole)) {
             client.written(root + "%FF", "binary");
             client.written(root + "%25FF", "text");
             JsonNode page = client.json("/keys?prefix=" + root);
             assertThat(page.path("keys").get(0).asText()).isEqualTo(root + "%FF");
-            assertThat(page.path("keys").get(1).asText()).isEqualTo("spelling-" + side + "%2F%FF");
+            assertThat(page.path("keys").get(1).asText()).isEqualTo("spelling-" + targetRole + "%2F%FF");
             assertThat(page.path("percent_encoded"))
                     .as("which of them are spelt")
                     .hasSize(1);
@@ -184,10 +184,10 @@ abstract class ListingsContract {
         }
     }
 
-    private static Random random(String name, TargetRole side) {
+    private static Random random(String name, TargetRole targetRole) {
         long seed = Campaign.of(name, 1, 1).firstSeed();
-        System.out.println(name + ", " + side + ": seed " + seed);
-        return new Random(seed * 31 + side.ordinal());
+        System.out.println(name + ", " + targetRole + ": seed " + seed);
+        return new Random(seed * 31 + targetRole.ordinal());
     }
 
     private static ListModel filled(ApiClient client, Random random, Bytes root) throws IOException {

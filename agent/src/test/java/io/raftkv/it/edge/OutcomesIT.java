@@ -52,7 +52,7 @@ final class OutcomesIT {
     private volatile boolean stopping;
 
     @Test
-    void shouldTellTheTruthAboutEffectsUnderKillsAndPauses() throws Exception {
+    void shouldReportWriteOutcomesAccuratelyUnderKillsAndPauses() throws Exception {
         cluster.equip(node -> node.set("limits.request_timeout", "4s"));
         cluster.voters(3);
         long seed = Campaign.of("outcomes", 1, 1).firstSeed();

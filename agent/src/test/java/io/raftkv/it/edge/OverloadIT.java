@@ -32,7 +32,7 @@ final class OverloadIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldRefuseWhatIsTooMuchWhileAMajorityIsSlow() throws Exception {
+    void shouldShedLoadWhileQuorumIsSlow() throws Exception {
         TestNode leader = cluster.newNode("node1")
                 .set("raft.bootstrap", "true")
                 .set("raft.election_timeout", "6s")

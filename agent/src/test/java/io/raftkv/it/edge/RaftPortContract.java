@@ -27,7 +27,7 @@ abstract class RaftPortContract {
     static final SharedAgents AGENTS = new SharedAgents();
 
     @Test
-    void shouldChangeNothingWhateverStrangersSend() throws IOException {
+    void shouldBeUnaffectedByMalformedFrames() throws IOException {
         TestNode leader = AGENTS.node(TargetRole.LEADER);
         TestNode follower = AGENTS.node(TargetRole.FOLLOWER);
         int[] logged = {leader.logText().length(), follower.logText().length()};
@@ -49,7 +49,7 @@ abstract class RaftPortContract {
     }
 
     @Test
-    void shouldNotGatherAFrameThatNobodyWouldSend() throws Exception {
+    void shouldNotBufferOversizedFrame() throws Exception {
         TestNode leader = AGENTS.node(TargetRole.LEADER);
         TestNode follower = AGENTS.node(TargetRole.FOLLOWER);
         long term = term(leader);

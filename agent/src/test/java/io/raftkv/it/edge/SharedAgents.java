@@ -74,11 +74,11 @@ final class SharedAgents implements BeforeAllCallback, AfterTestExecutionCallbac
     }
 
     /** The node on this side of forwarding, and a client for it. */
-    ApiClient client(TargetRole side) throws IOException {
-        return ApiClient.of(node(side));
+    ApiClient client(TargetRole targetRole) throws IOException {
+        return ApiClient.of(node(targetRole));
     }
 
-    TestNode node(TargetRole side) {
-        return side == TargetRole.LEADER ? CLUSTER.awaitLeader() : CLUSTER.awaitFollower();
+    TestNode node(TargetRole targetRole) {
+        return targetRole == TargetRole.LEADER ? CLUSTER.awaitLeader() : CLUSTER.awaitFollower();
     }
 }

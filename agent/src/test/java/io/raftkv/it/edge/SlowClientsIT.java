@@ -49,7 +49,7 @@ final class SlowClientsIT {
     }
 
     @Test
-    void shouldServeOthersMeanwhileAndKeepNoneOfThem() throws Exception {
+    void shouldDisconnectSlowClientsWhileServingOthers() throws Exception {
         cluster.equip(node -> node.set("server.idle_timeout", "20s"));
         TestNode node = cluster.single();
         assertThat(node.put("meanwhile", "served").status()).isEqualTo(201);

@@ -19,13 +19,13 @@ abstract class TruncatedBodiesContract {
 
     @ParameterizedTest
     @EnumSource
-    void shouldStoreNothingOfARequestThatIsCutAnywhere(TargetRole side) throws IOException {
-        TestNode node = AGENTS.node(side);
+    void shouldNotStoreRequestTruncatedAtAnyOffset(TargetRole targetRole) throws IOException {
+        TestNode node = AGENTS.node(targetRole);
         try (ApiClient watch = AGENTS.client(TargetRole.LEADER)) {
-            for (String request : requests("cut-" + side)) {
+            for (String request : requests("cut-" + targetRole)) {
                 boolean deletes = request.startsWith("DELETE");
                 if (deletes) {
-                    watch.written("cut-" + side, "still there");
+                    watch.written("cut-" + targetRole, "still there");
                 }
                 byte[] whole = request.getBytes(StandardCharsets.US_ASCII);
                 long before = watch.stateRevision();
@@ -43,12 +43,12 @@ abstract class TruncatedBodiesContract {
                     }
                 }
                 assertThat(watch.stateRevision()).as("nothing of %s", request).isEqualTo(before);
-                assertThat(watch.get("/keys/cut-" + side).status()).isEqualTo(deletes ? 200 : 404);
+                assertThat(watch.get("/keys/cut-" + targetRole).status()).isEqualTo(deletes ? 200 : 404);
 
                 // Not cut, the same bytes do store: what was refused above was the cut.
                 assertThat(RawResponses.to(node.httpPort(), whole).statuses()).allMatch(status -> status / 100 == 2);
                 assertThat(watch.stateRevision()).isEqualTo(before + 1);
-                assertThat(watch.delete("cut-" + side).status()).isEqualTo(204);
+                assertThat(watch.delete("cut-" + targetRole).status()).isEqualTo(204);
             }
         }
     }

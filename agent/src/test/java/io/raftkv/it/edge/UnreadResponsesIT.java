@@ -52,7 +52,7 @@ final class UnreadResponsesIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldBoundWhatWaitsAndEndItInTheDocumentedTime() throws Exception {
+    void shouldBoundPendingResponsesAndDisconnectWithinDocumentedTimeout() throws Exception {
         try (NodeNetwork network = NodeNetwork.of(List.of("node1"))) {
             cluster.shell("echo " + SEND_BUFFER_BYTES + " | " + String.join(" ", network.launcher("node1"))
                     + " tee /proc/sys/net/ipv4/tcp_wmem");

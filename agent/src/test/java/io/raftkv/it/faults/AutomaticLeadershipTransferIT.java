@@ -20,7 +20,7 @@ class AutomaticLeadershipTransferIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldStayLinearizableWhileLeadersGiveWay() {
+    void shouldStayLinearizableWhileLeadersStepDown() {
         Campaign.of("hand-overs on three nodes", 1, 5)
                 .forEachSeed(seed ->
                         VerifiedClusterRun.run(cluster, 3, seed, Campaign.scaled(1_000, 6_000), network -> {

@@ -23,7 +23,7 @@ class BlackholedHostsIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldElectALeaderWhereTheHostsThatAreGoneAreDialledFirst() throws IOException {
+    void shouldElectLeaderWhenBlackholedHostsAreDialedFirst() throws IOException {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);
             cluster.nodes().forEach(TestNode::kill9);

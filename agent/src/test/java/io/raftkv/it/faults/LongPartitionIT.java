@@ -26,7 +26,7 @@ class LongPartitionIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldAnswerSoonAfterALongPartition() throws IOException {
+    void shouldRespondSoonAfterLongPartitionHeals() throws IOException {
         try (NodeNetwork network = FaultCluster.network(3)) {
             FaultCluster.start(cluster, network);
             TestNode cutOff = cluster.awaitFollower();

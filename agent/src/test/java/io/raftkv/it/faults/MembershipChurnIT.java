@@ -17,7 +17,7 @@ class MembershipChurnIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldStayWholeWhileMembersChangeUnderFaults() {
+    void shouldStayLinearizableWhileMembershipChangesUnderFaults() {
         Campaign.of("members change under faults", 1, 1)
                 .forEachSeed(seed -> VerifiedClusterRun.run(
                         cluster,

@@ -29,17 +29,17 @@ final class MinorityClients implements AutoCloseable {
     }
 
     static MinorityClients start(List<TestNode> nodes, String key, int threadsOfAMethod) {
-        MinorityClients askers = new MinorityClients(key);
+        MinorityClients minorityClients = new MinorityClients(key);
         for (TestNode node : nodes) {
             for (int i = 0; i < METHODS.size() * threadsOfAMethod; i++) {
                 String method = METHODS.get(i % METHODS.size());
-                Thread thread = new Thread(() -> askers.run(node, method), "asks-" + node.id() + "-" + i);
+                Thread thread = new Thread(() -> minorityClients.run(node, method), "asks-" + node.id() + "-" + i);
                 thread.setDaemon(true);
-                askers.threads.add(thread);
+                minorityClients.threads.add(thread);
                 thread.start();
             }
         }
-        return askers;
+        return minorityClients;
     }
 
     int refused() {

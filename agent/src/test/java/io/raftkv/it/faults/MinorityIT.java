@@ -33,7 +33,7 @@ class MinorityIT {
     }
 
     @Test
-    void shouldNotServeFromTheLeadersHalfOfFiveWhenItIsTheSmallerOne() throws IOException {
+    void shouldNotServeFromLeadersMinorityPartitionOfFiveNodes() throws IOException {
         try (NodeNetwork network = FaultCluster.network(5)) {
             FaultCluster.start(cluster, network);
             shouldNotServe(network, List.of(cluster.awaitLeader(), cluster.awaitFollower()));
@@ -50,16 +50,16 @@ class MinorityIT {
 
         TestNode elsewhere = majority.get(0);
         int refused;
-        try (MinorityClients askers = MinorityClients.start(minority, "key", 2)) {
+        try (MinorityClients minorityClients = MinorityClients.start(minority, "key", 2)) {
             Await.that(
                     "the majority acknowledges",
                     NEW_LEADER_WITHIN,
                     () -> elsewhere.put("key", "after").status() == 201);
-            Await.that("the minority was asked long enough", ASKED_FOR_MAX, () -> askers.have(REFUSALS));
+            Await.that("the minority was asked long enough", ASKED_FOR_MAX, () -> minorityClients.have(REFUSALS));
             for (TestNode node : minority) {
                 assertThat(node.get("/keys/key?consistency=stale").text()).isEqualTo("before");
             }
-            refused = askers.refused();
+            refused = minorityClients.refused();
         }
         System.out.println(
                 minority.size() + " of " + cluster.nodes().size() + " nodes refused " + refused + " requests");

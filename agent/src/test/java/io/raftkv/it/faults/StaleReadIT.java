@@ -28,7 +28,7 @@ class StaleReadIT {
     final TestCluster cluster = new TestCluster();
 
     @Test
-    void shouldRejectAHistoryWithReadsAtANodeThatWasLeftBehind() {
+    void shouldRejectHistoryWithStaleReads() {
         History history = new History();
         try (NodeNetwork network = FaultCluster.network(3)) {
             FaultCluster.start(cluster, network);
@@ -53,9 +53,9 @@ class StaleReadIT {
             }
             network.heal();
         }
-        for (CheckMode evidence : CheckMode.values()) {
-            Verdict verdict = HistoryChecker.check(history.operations(), evidence);
-            System.out.println("stale reads by " + evidence + ": " + verdict);
+        for (CheckMode checkMode : CheckMode.values()) {
+            Verdict verdict = HistoryChecker.check(history.operations(), checkMode);
+            System.out.println("stale reads by " + checkMode + ": " + verdict);
             assertThat(verdict).isInstanceOf(Verdict.Violation.class);
         }
     }

@@ -26,7 +26,7 @@ class PowerCutIT {
     private final PowerCuts power = new PowerCuts(cluster, disks);
 
     @Test
-    void shouldKeepEveryAcknowledgedWriteOfALoneNode() throws IOException {
+    void shouldKeepEveryAcknowledgedWriteOnSingleNode() throws IOException {
         power.equip();
         cluster.single();
         Campaign.of("power cuts of a lone node", 3, 200)

@@ -31,7 +31,7 @@ class IdentityPowerCutTest {
     private Path locks;
 
     @Test
-    void shouldRememberWhoItIsWhatItOpenedAndWhatFencedIt() {
+    void shouldPersistIdentityEpochAndFencing() {
         Campaign.of("power cuts of a starting node", RUNS, TORTURE_RUNS)
                 .forEachSeed(seed -> new Lives(seed, locks.resolve("data")).run());
     }
@@ -103,7 +103,7 @@ class IdentityPowerCutTest {
         private void act(PreparedNode prepared) throws IOException {
             if (fence.isEmpty() && random.nextInt(40) == 0) {
                 FenceReason kind = FenceReason.values()[random.nextInt(FenceReason.values().length)];
-                prepared.identityFile().fence(kind, prepared.identity().epoch() + 1, "node2");
+                prepared.identityFile().saveFence(kind, prepared.identity().epoch() + 1, "node2");
                 fence = Optional.of(new FenceRecord(kind, prepared.identity().epoch() + 1, "node2"));
                 return;
             }

@@ -41,7 +41,7 @@ public final class NodeIncarnation implements AutoCloseable {
         this.term = term;
         var directory = prepared.snapshots().directory().resolveSibling("state");
         RocksOptions options = RocksOptions.ofBudget(8 << 20);
-        this.state = prepared.state(disk, directory, options);
+        this.state = prepared.openState(disk, directory, options);
         this.machine = new KvStateMachine(state);
         this.members =
                 List.of(member(prepared.identity().nodeId(), prepared.identity().address()));

@@ -26,29 +26,29 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldFoundAnEmptyClusterAndGoOnWithItAfterwards() throws Exception {
+    void shouldBootstrapEmptyClusterAndResumeAfterRestart() throws Exception {
         StoredIdentity founded;
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 1)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 1)) {
             founded = prepared.identity();
             assertThat(founded.epoch()).isEqualTo(1);
-            assertThat(founded.foundingIndex()).isZero();
+            assertThat(founded.bootstrapIndex()).isZero();
             assertThat(prepared.initialMembership().voters()).hasToString("[node1:7000]");
-            life.write("key", 3);
+            nodeIncarnation.write("key", 3);
         }
         // Nobody is asked and nothing is waited for: a member starts in any order with the others.
         node.asked.clear();
         try (PreparedNode prepared = node.with("raft.bootstrap", "false").start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 2)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 2)) {
             assertThat(prepared.identity().clusterId()).isEqualTo(founded.clusterId());
             assertThat(prepared.identity().bootCounter()).isEqualTo(2);
-            assertThat(life.has("key2")).isTrue();
+            assertThat(nodeIncarnation.has("key2")).isTrue();
             assertThat(node.asked).isEmpty();
         }
     }
 
     @Test
-    void shouldRefuseANewcomerThatDoesNotKnowWhatToDo() {
+    void shouldRefuseNewNodeWithoutBootstrapOrJoinAddress() {
         assertRefused(node.with("raft.bootstrap", "false")::start, "raft.bootstrap: true on exactly one node");
     }
 
@@ -61,7 +61,7 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldJoinInsteadOfFoundingBesideALiveClusterThatDoesNotKnowThisNode() throws Exception {
+    void shouldJoinInsteadOfBootstrappingWhenLiveClusterDoesNotKnowThisNode() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
         node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
         node.admits(cluster, 3);
@@ -73,7 +73,7 @@ class NodeStartupTest {
 
     /** A member that was emptied as well names the members of long ago until it has caught up. */
     @Test
-    void shouldJoinWhereTheOnlyOneThatAnswersIsStillLearningWhoIsAMember() throws Exception {
+    void shouldJoinWhenOnlyRespondingPeerDoesNotKnowMembershipYet() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
         node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, null);
         node.admits(cluster, 3);
@@ -84,7 +84,7 @@ class NodeStartupTest {
 
     /** Its old data is set aside by then, and the cluster may have it as a member: cut off, it must not found anew. */
     @Test
-    void shouldNotFoundWhereItHadBegunToJoin() throws Exception {
+    void shouldNotBootstrapAfterInterruptedJoin() throws Exception {
         String cluster = "7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11";
         node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", cluster, false);
         assertRefused(node::start, "rejected the join request from node1");
@@ -104,7 +104,7 @@ class NodeStartupTest {
 
     /** The cluster was recovered without it, and its operator did what a superseded node asks for. */
     @Test
-    void shouldJoinTheClusterThatWentOnWithoutItOnceItsOldDataIsMovedAway() throws Exception {
+    void shouldJoinNewerEpochAfterOldDataIsMovedAway() throws Exception {
         node.start().close();
         Files.move(node.data, node.data.resolveSibling(node.data.getFileName() + ".backup.20261217"));
         assertRefused(node::start, "holds data of this node");
@@ -118,16 +118,19 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldRefuseAFounderThatLostItsDiskWhileAMemberStillCountsOnIt() throws Exception {
+    void shouldRefuseWipedBootstrapNodeThatIsStillAMember() throws Exception {
         node.with("raft.join_addr", "node2:8080").answers("http://node2:8080", "node2", "7f3a", true);
         assertRefused(node::start, "node2 still counts this node as a member of 7f3a", "raftkvctl replace node1");
         assertThat(node.data.resolve("raft")).doesNotExist();
     }
 
     @Test
-    void shouldAskTheMembersThatTheSnapshotNames() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.members("node1=node1:7000", "node2=node2:7000").write("key", 3).snapshot();
+    void shouldProbeMembersListedInSnapshot() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation
+                    .members("node1=node1:7000", "node2=node2:7000")
+                    .write("key", 3)
+                    .snapshot();
         }
         node.removeRaft();
         node.removeLog();
@@ -137,10 +140,10 @@ class NodeStartupTest {
 
     /** Before the log is applied a founder knows nobody, and an old copy of it would vote before it had asked. */
     @Test
-    void shouldKnowWhomToAskBeforeItTakesPart() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("key", 1).snapshot();
-            life.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
+    void shouldLoadMemberUrlsFromDiskBeforeParticipating() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("key", 1).snapshot();
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
         }
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.membersOnDisk()).hasSize(2).allMatch(url -> url.matches("http://node[23]:80[08]0"));
@@ -148,14 +151,14 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldTellARemovedNodeWhyItDoesNotComeBack() throws Exception {
+    void shouldReportWhyRemovedNodeCannotRejoin() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
-        node.joinAnswer = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1");
+        node.joinOutcome = new JoinOutcome.Refused("node1 was removed from this cluster: raftkvctl join node1");
         assertRefused(node::start, "node1 was removed from this cluster: raftkvctl join node1");
     }
 
     @Test
-    void shouldAskUnderTheSameInstanceIdAgainUntilItHasAnIdentityAndNeverAfterwards() throws Exception {
+    void shouldReuseInstanceIdOnlyUntilJoinCompletes() throws Exception {
         node.with("raft.bootstrap", "false").with("raft.join_addr", "node2:8080");
         assertRefused(node::start, "rejected the join request from node1");
         node.admits("7f3a1c52-0d5b-4c1e-9a55-2f6d1f0e8b11", 1);
@@ -177,25 +180,25 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldRefuseANodeThatForgotItsVote() throws Exception {
+    void shouldRefuseToStartWithoutTermAndVoteFile() throws Exception {
         node.start().close();
         Files.delete(node.data.resolve("raft/term-and-vote"));
         assertRefused(node::start, "term and vote are missing", "must not vote");
     }
 
     @Test
-    void shouldRefuseAMemberWhoseLogWasRemovedAndSayUpToWhichIndexItsSnapshotReaches() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("key", 5).snapshot();
+    void shouldRefuseMemberWithMissingLogAndReportSnapshotIndex() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeLog();
         assertRefused(node::start, "this member's log (*.wal) is missing", "snapshot-5");
     }
 
     @Test
-    void shouldRefuseUnreadableSnapshotsRatherThanFoundAnEmptyCluster() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("key", 5).snapshot();
+    void shouldNotBootstrapEmptyClusterWhenSnapshotsAreUnreadable() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeRaft();
         node.removeLog();
@@ -204,24 +207,24 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldSetALogAsideThatIsDamagedAndFoundFromTheSnapshot() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("key", 5).snapshot();
-            life.write("more", 50);
+    void shouldQuarantineCorruptLogAndBootstrapFromSnapshot() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("key", 5).snapshot();
+            nodeIncarnation.write("more", 50);
         }
         node.removeRaft();
         damageLog();
-        try (NodeIncarnation life = node.live(2)) {
-            assertThat(life.has("key4")).isTrue();
-            assertThat(life.has("more49")).isFalse();
+        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+            assertThat(nodeIncarnation.has("key4")).isTrue();
+            assertThat(nodeIncarnation.has("more49")).isFalse();
         }
         assertThat(node.setAside()).anyMatch(name -> name.endsWith(".wal"));
     }
 
     @Test
-    void shouldRefuseADamagedLogThatNoSnapshotStandsInFor() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("more", 50);
+    void shouldRefuseCorruptLogWithoutSnapshot() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("more", 50);
         }
         node.removeRaft();
         damageLog();
@@ -229,71 +232,71 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldRefuseAMemberWhoseLogIsDamagedNamingFileAndOffset() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("more", 50);
+    void shouldRefuseMemberWithCorruptLogAndReportFileAndOffset() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("more", 50);
         }
         damageLog();
         assertRefused(node::start, ".wal at byte ", "raftkvctl replace node1");
     }
 
     @Test
-    void shouldLeaveAMemberItsOwnDataWhenSnapshotsOfElsewhereAreCopiedIn() throws Exception {
+    void shouldKeepMemberDataWhenForeignSnapshotsAreCopiedIn() throws Exception {
         StartingNode other = new StartingNode(directory.resolve("other"), "other", "raft.bootstrap=true");
-        try (NodeIncarnation life = other.live(9)) {
-            life.write("foreign", 9).snapshot();
+        try (NodeIncarnation nodeIncarnation = other.live(9)) {
+            nodeIncarnation.write("foreign", 9).snapshot();
         }
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("own", 5).snapshot();
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("own", 5).snapshot();
         }
         StartingNode.copyOver(other.data.resolve("snapshots"), node.data.resolve("snapshots"));
-        try (NodeIncarnation life = node.live(2)) {
-            assertThat(life.has("own4")).isTrue();
-            assertThat(life.has("foreign0")).isFalse();
+        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+            assertThat(nodeIncarnation.has("own4")).isTrue();
+            assertThat(nodeIncarnation.has("foreign0")).isFalse();
         }
         assertThat(node.setAside()).contains("snapshots/snapshot-9");
     }
 
     @Test
-    void shouldReplayNoLogOfAnotherClusterBehindASnapshotThatWasBroughtIn() throws Exception {
+    void shouldNotReplayAnotherClustersLogOnImportedSnapshot() throws Exception {
         StartingNode other = new StartingNode(directory.resolve("other"), "other", "raft.bootstrap=true");
-        try (NodeIncarnation life = other.live(1)) {
-            life.write("foreign", 3).snapshot();
+        try (NodeIncarnation nodeIncarnation = other.live(1)) {
+            nodeIncarnation.write("foreign", 3).snapshot();
         }
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("own", 5);
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("own", 5);
         }
         node.removeRaft();
         StartingNode.copyOver(other.data.resolve("snapshots"), node.data.resolve("snapshots"));
-        try (NodeIncarnation life = node.live(2)) {
-            assertThat(life.has("foreign2")).isTrue();
-            assertThat(life.has("own4")).isFalse();
+        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+            assertThat(nodeIncarnation.has("foreign2")).isTrue();
+            assertThat(nodeIncarnation.has("own4")).isFalse();
         }
         assertThat(node.setAside()).anyMatch(name -> name.endsWith(".wal"));
     }
 
     @Test
-    void shouldOpenANewEpochWhenANodeThatWasAloneTurnsRaftOn() throws Exception {
+    void shouldStartNewEpochWhenStandaloneNodeEnablesRaft() throws Exception {
         StoredIdentity alone;
         try (PreparedNode prepared = node.with("raft.enabled", "false").start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 1)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 1)) {
             alone = prepared.identity();
-            life.members("node1=node1:7000").write("key", 3);
+            nodeIncarnation.members("node1=node1:7000").write("key", 3);
         }
         node.with("raft.enabled", "true").with("raft.bootstrap", "false");
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 2)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 2)) {
             assertThat(prepared.identity().clusterId()).isEqualTo(alone.clusterId());
             assertThat(prepared.identity().epoch()).isGreaterThan(alone.epoch());
-            assertThat(prepared.identity().foundingIndex()).isEqualTo(4);
-            assertThat(life.has("key2")).isTrue();
+            assertThat(prepared.identity().bootstrapIndex()).isEqualTo(4);
+            assertThat(nodeIncarnation.has("key2")).isTrue();
         }
     }
 
     @Test
-    void shouldOpenANewEpochWhenTheAddressOfALoneVoterChanges() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.members("node1=node1:7000").write("key", 3);
+    void shouldStartNewEpochWhenSingleVoterChangesAddress() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.members("node1=node1:7000").write("key", 3);
         }
         node.with("raft.advertise_addr", "elsewhere:7000");
         try (PreparedNode prepared = node.start()) {
@@ -304,25 +307,25 @@ class NodeStartupTest {
 
     @Test
     void shouldRefuseAChangedAddressThatOtherVotersDoNotKnow() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.members("node1=node1:7000", "node2=node2:7000");
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000");
         }
         assertRefused(node.with("raft.advertise_addr", "elsewhere:7000")::start, "elsewhere:7000", "other voters");
         assertRefused(node.with("raft.enabled", "false")::start, "other voters");
     }
 
     @Test
-    void shouldRememberOverRestartsWhoWasSeenInAHigherEpochAndOpenNoneBelowIt() throws Exception {
+    void shouldPersistObservedHigherEpochAndStartNextEpochAboveIt() throws Exception {
         long future = 4_000_000_000L;
         try (PreparedNode prepared = node.start()) {
             Path file = node.data.resolve("raft/identity");
             String before = Files.readString(file);
-            prepared.identityFile().ahead(List.of(new HigherEpochMember("node2", future)));
-            prepared.identityFile().ahead(List.of());
+            prepared.identityFile().saveSuspension(List.of(new HigherEpochMember("node2", future)));
+            prepared.identityFile().saveSuspension(List.of());
             assertThat(Files.readString(file))
                     .as("nothing new while nobody is ahead")
                     .isEqualTo(before);
-            prepared.identityFile().ahead(List.of(new HigherEpochMember("node2", future)));
+            prepared.identityFile().saveSuspension(List.of(new HigherEpochMember("node2", future)));
         }
         try (PreparedNode prepared = node.start()) {
             assertThat(prepared.identity().ahead()).containsExactly(new HigherEpochMember("node2", future));
@@ -335,9 +338,9 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldStaySilentOverRestartsOnceTheClusterWentOnWithoutIt() throws Exception {
+    void shouldStayFencedAcrossRestartsOnceSuperseded() throws Exception {
         try (PreparedNode prepared = node.start()) {
-            prepared.identityFile().fence(FenceReason.SUPERSEDED, 9, "node2");
+            prepared.identityFile().saveFence(FenceReason.SUPERSEDED, 9, "node2");
         }
         try (PreparedNode prepared =
                 node.with("raft.advertise_addr", "elsewhere:7000").start()) {
@@ -347,14 +350,14 @@ class NodeStartupTest {
     }
 
     @Test
-    void shouldFinishAStartThatCrashedBeforeRaftGotItsName() throws Exception {
-        try (NodeIncarnation life = node.live(1)) {
-            life.write("key", 5).snapshot();
+    void shouldCompleteStartupThatCrashedBeforeRaftDirectoryWasRenamed() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(1)) {
+            nodeIncarnation.write("key", 5).snapshot();
         }
         node.removeLog();
         Files.move(node.data.resolve("raft"), node.data.resolve("raft.preparing"));
-        try (NodeIncarnation life = node.live(2)) {
-            assertThat(life.has("key4")).isTrue();
+        try (NodeIncarnation nodeIncarnation = node.live(2)) {
+            assertThat(nodeIncarnation.has("key4")).isTrue();
         }
         assertThat(node.data.resolve("raft.preparing")).doesNotExist();
     }

@@ -24,7 +24,7 @@ class RaftPortWatchTest {
     private Path directory;
 
     @Test
-    void shouldRefuseToFoundWhenARaftRequestArrives() throws Exception {
+    void shouldRefuseToBootstrapWhenRaftRequestArrives() throws Exception {
         StartingNode node = founderWithSomebodyToAsk();
         CompletableFuture<Void> caller = call(node, raftRequest());
         assertThatThrownBy(node::start)
@@ -35,7 +35,7 @@ class RaftPortWatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldHearBothFormsWhileTheClusterChangesOver(boolean byTls) throws Exception {
+    void shouldDetectTlsAndPlaintextRequestsDuringAccessMigration(boolean byTls) throws Exception {
         TestAuthority authority = TestAuthority.named("watch");
         String own = TestAuthority.put(
                         directory.resolve("node.pem"), authority.member().pem())
@@ -55,7 +55,7 @@ class RaftPortWatchTest {
     }
 
     @Test
-    void shouldTakeNothingElseForARaftRequest() throws Exception {
+    void shouldIgnoreNonRaftTraffic() throws Exception {
         StartingNode node = founderWithSomebodyToAsk();
         CompletableFuture<Void> caller = call(node, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         node.start().close();

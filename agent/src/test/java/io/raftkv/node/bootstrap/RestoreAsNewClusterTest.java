@@ -40,15 +40,15 @@ class RestoreAsNewClusterTest {
         PreparedNode prepared =
                 new StartingNode(data, "node1").with("raft.bootstrap", "true").start();
         clusterId = prepared.identity().clusterId().toString();
-        try (NodeIncarnation life = new NodeIncarnation(prepared, 3)) {
-            life.members("node1=node1:7000", "node2=node2:7000").write("a", 10);
-            Path snapshot = life.snapshot().directory();
-            life.write("b", 10).members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
-            content = life.content();
+        try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 3)) {
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000").write("a", 10);
+            Path snapshot = nodeIncarnation.snapshot().directory();
+            nodeIncarnation.write("b", 10).members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
+            content = nodeIncarnation.content();
             BackupSource source = new BackupSource(
                     new BackupStart.Snapshot(snapshot),
                     data,
-                    new ArchivedState(life.appliedIndex(), 20, life.stateHash()),
+                    new ArchivedState(nodeIncarnation.appliedIndex(), 20, nodeIncarnation.stateHash()),
                     "test");
             new BackupWriter(new LocalDisk(), Clock.systemUTC()).write(source, archive, BackupProgress.NONE);
         }
@@ -66,18 +66,18 @@ class RestoreAsNewClusterTest {
     }
 
     @Test
-    void shouldFoundAClusterOfItsOwnWithAllData() throws Exception {
+    void shouldBootstrapSeparateClusterWithAllData() throws Exception {
         StartingNode node = restored(Optional.of(NEW));
         PreparedNode prepared = node.start();
         assertThat(node.asked).isEmpty();
         assertThat(prepared.identity().clusterId()).isEqualTo(NEW);
-        try (NodeIncarnation life = new NodeIncarnation(prepared, 4)) {
-            assertThat(life.content()).isEqualTo(content);
+        try (NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 4)) {
+            assertThat(nodeIncarnation.content()).isEqualTo(content);
         }
     }
 
     @Test
-    void shouldNotFoundASecondClusterOfTheSameId() throws Exception {
+    void shouldNotBootstrapSecondClusterWithSameId() throws Exception {
         StartingNode node = restored(Optional.empty());
         assertThatThrownBy(node::start).isInstanceOf(StartRefusedException.class);
         assertThat(node.joins).isNotEmpty();

@@ -34,35 +34,36 @@ class RunbookRestoreTest {
     void makeABackup() throws Exception {
         backup = directory.resolve("backup/snapshots");
         node = new StartingNode(directory.resolve("node1"), "node1", "raft.bootstrap=true");
-        try (NodeIncarnation life = node.live(40)) {
-            life.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
-            life.write("kept", 20).snapshot();
+        try (NodeIncarnation nodeIncarnation = node.live(40)) {
+            nodeIncarnation.members("node1=node1:7000", "node2=node2:7000", "node3=node3:7000");
+            nodeIncarnation.write("kept", 20).snapshot();
             StartingNode.copyOver(node.data.resolve("snapshots"), backup);
-            life.write("later", 20).snapshot();
-            life.write("unsnapshotted", 5);
+            nodeIncarnation.write("later", 20).snapshot();
+            nodeIncarnation.write("unsnapshotted", 5);
         }
     }
 
     @Test
-    void shouldRestoreASingleNodeIntoADirectoryThatHoldsNothingButSnapshots() throws Exception {
+    void shouldRestoreSingleNodeFromSnapshotsOnly() throws Exception {
         node.with("raft.enabled", "false");
         Files.move(node.data, directory.resolve("node1.backup.20250109-120000"));
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
 
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
-            assertThat(life.has("kept19")).isTrue();
-            assertThat(life.has("later0")).isFalse();
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
+            assertThat(nodeIncarnation.has("kept19")).isTrue();
+            assertThat(nodeIncarnation.has("later0")).isFalse();
             assertThat(prepared.initialMembership().voters()).hasSize(1);
         }
     }
 
     /** {@code cp} forces nothing, and the power may fail right after the start. */
     @Test
-    void shouldMakeDurableWhatItWasGivenBeforeItFoundsOnIt() throws Exception {
-        try (NodeIncarnation life = node.live(41)) {
+    void shouldFsyncRestoredFilesBeforeBootstrapping() throws Exception {
+        try (NodeIncarnation nodeIncarnation = node.live(41)) {
             for (int i = 0; i < 5; i++) {
-                life.commit(List.of(new Mutation.Put(Bytes.utf8("large" + i), Bytes.wrap(new byte[40_000]))));
+                nodeIncarnation.commit(
+                        List.of(new Mutation.Put(Bytes.utf8("large" + i), Bytes.wrap(new byte[40_000]))));
             }
         }
         SimulatedDisk disk = new SimulatedDisk(1);
@@ -103,7 +104,7 @@ class RunbookRestoreTest {
 
     /** The script of the runbook goes on when there was nothing to copy, and its health check would be content. */
     @Test
-    void shouldNotBeginEmptyWhenARestoreFoundNothingToCopy() throws Exception {
+    void shouldNotStartEmptyWhenRestoreCopiedNothing() throws Exception {
         node.with("raft.enabled", "false");
         Path aside = directory.resolve("node1.backup.20250109-120000");
         Files.move(node.data, aside);
@@ -122,7 +123,7 @@ class RunbookRestoreTest {
 
     /** A directory that is a mount point is emptied into itself. */
     @Test
-    void shouldNotBeginEmptyBesideWhatWasSetAsideWithinTheDirectory() throws Exception {
+    void shouldNotStartEmptyWhenDirectoryContainsSetAsideData() throws Exception {
         node.with("raft.enabled", "false");
         Path moved = directory.resolve("moved");
         Path aside = node.data.resolve("set-aside/node1.backup.20250109-120000");
@@ -136,17 +137,17 @@ class RunbookRestoreTest {
     }
 
     @Test
-    void shouldRestoreTheBackupAndNotTheNodesOwnHigherSnapshots() throws Exception {
+    void shouldPreferBackupOverNewerLocalSnapshots() throws Exception {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
 
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
-            assertThat(life.has("kept19")).isTrue();
-            assertThat(life.has("later0")).isFalse();
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
+            assertThat(nodeIncarnation.has("kept19")).isTrue();
+            assertThat(nodeIncarnation.has("later0")).isFalse();
             assertThat(node.setAside()).contains("snapshots/snapshot-41");
-            assertThat(prepared.identity().foundingIndex()).isEqualTo(21);
+            assertThat(prepared.identity().bootstrapIndex()).isEqualTo(21);
             assertThat(prepared.wal().wal().firstIndex()).isEqualTo(22);
         }
     }
@@ -172,20 +173,20 @@ class RunbookRestoreTest {
     }
 
     @Test
-    void shouldReplayTheLogAfterACompleteLossInWhichRaftAloneIsRemoved() throws Exception {
+    void shouldReplayLogWhenOnlyRaftDirectoryIsRemoved() throws Exception {
         node.removeRaft();
 
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
-            assertThat(life.has("unsnapshotted4")).isTrue();
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
+            assertThat(nodeIncarnation.has("unsnapshotted4")).isTrue();
             assertThat(prepared.snapshot().orElseThrow().manifest().index()).isEqualTo(41);
-            assertThat(prepared.identity().foundingIndex()).isEqualTo(46);
+            assertThat(prepared.identity().bootstrapIndex()).isEqualTo(46);
             assertThat(node.setAside()).noneMatch(name -> name.endsWith(".wal"));
         }
     }
 
     @Test
-    void shouldContinueTheTermsOfTheSnapshotInANewEpochOfTheSameCluster() throws Exception {
+    void shouldContinueFromSnapshotTermInNewEpochOfSameCluster() throws Exception {
         UUID cluster = clusterOf(node);
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
@@ -203,37 +204,37 @@ class RunbookRestoreTest {
     }
 
     @Test
-    void shouldStartAgainFromWhatItRestored() throws Exception {
+    void shouldRestartFromRestoredData() throws Exception {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
         StoredIdentity founded;
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 41)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 41)) {
             founded = prepared.identity();
-            life.write("after", 3);
+            nodeIncarnation.write("after", 3);
         }
         try (PreparedNode prepared = node.start();
-                NodeIncarnation life = new NodeIncarnation(prepared, 42)) {
+                NodeIncarnation nodeIncarnation = new NodeIncarnation(prepared, 42)) {
             assertThat(prepared.identity().epoch()).isEqualTo(founded.epoch());
             assertThat(prepared.identity().instanceId()).isEqualTo(founded.instanceId());
             assertThat(prepared.identity().bootCounter()).isEqualTo(founded.bootCounter() + 1);
-            assertThat(life.has("kept0")).isTrue();
-            assertThat(life.has("after2")).isTrue();
+            assertThat(nodeIncarnation.has("kept0")).isTrue();
+            assertThat(nodeIncarnation.has("after2")).isTrue();
         }
     }
 
     @Test
-    void shouldKeepWhatWasWrittenAfterARestoreWhenRaftIsRemovedOnceMore() throws Exception {
+    void shouldKeepPostRestoreWritesWhenRaftDirectoryIsRemovedAgain() throws Exception {
         StartingNode.copyOver(backup, node.data.resolve("snapshots"));
         node.removeLog();
         node.removeRaft();
-        try (NodeIncarnation life = node.live(41)) {
-            life.write("after", 3);
+        try (NodeIncarnation nodeIncarnation = node.live(41)) {
+            nodeIncarnation.write("after", 3);
         }
         node.removeRaft();
-        try (NodeIncarnation life = node.live(42)) {
-            assertThat(life.has("after2")).isTrue();
+        try (NodeIncarnation nodeIncarnation = node.live(42)) {
+            assertThat(nodeIncarnation.has("after2")).isTrue();
         }
     }
 

@@ -42,7 +42,7 @@ class SnapshotPublisherTest {
     }
 
     @Test
-    void shouldDescribeWhatTheCheckpointHolds() throws Exception {
+    void shouldDescribeCheckpointInManifest() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
 
         assertThat(snapshot.directory())
@@ -50,7 +50,7 @@ class SnapshotPublisherTest {
                         .directory()
                         .resolve("snapshot-" + snapshot.manifest().index()));
         try (KeySpaceView view = RocksKeySpace.openReadOnly(snapshot.directory())) {
-            assertThat(snapshot.manifest().contradiction(view.header())).isEmpty();
+            assertThat(snapshot.manifest().findMismatch(view.header())).isEmpty();
             assertThat(StateTotals.of(view).matches(view.header())).isTrue();
         }
         assertThat(snapshot.manifest().members()).isEqualTo(SnapshotFixture.MEMBERS);
@@ -68,7 +68,7 @@ class SnapshotPublisherTest {
     }
 
     @Test
-    void shouldShareFilesThatDidNotChangeWithTheSnapshotBefore() throws Exception {
+    void shouldShareUnchangedFilesWithPreviousSnapshot() throws Exception {
         PublishedSnapshot first = node.snapshot();
         node.skip(1);
         PublishedSnapshot second = node.publisher.create(node.state, node.origin());
@@ -101,12 +101,12 @@ class SnapshotPublisherTest {
                     .isEqualTo(sent.manifest());
             assertThat(other.store.choose().broughtIn()).isFalse();
             other.state.replace(SnapshotPublisher.source(adopted));
-            assertThat(sent.manifest().contradiction(other.state.header())).isEmpty();
+            assertThat(sent.manifest().findMismatch(other.state.header())).isEmpty();
         }
     }
 
     @Test
-    void shouldPublishNothingOfAReceivedSnapshotThatIsDamaged() throws Exception {
+    void shouldNotPublishCorruptReceivedSnapshot() throws Exception {
         PublishedSnapshot sent = node.snapshot();
         Path received = directory.resolve("received");
         SnapshotFixture.copyOver(sent.directory(), received);
@@ -120,7 +120,7 @@ class SnapshotPublisherTest {
                     .isInstanceOf(SnapshotInvalidException.class)
                     .hasMessageContaining(damaged.getFileName().toString())
                     .hasMessageContaining("is corrupt");
-            assertThat(other.store.found()).isEmpty();
+            assertThat(other.store.candidates()).isEmpty();
             assertThat(disk.list(other.store.directory())).isEmpty();
         }
     }
@@ -147,12 +147,12 @@ class SnapshotPublisherTest {
     }
 
     @Test
-    void shouldGoOnFromASnapshotAfterARestart() throws Exception {
+    void shouldResumeFromSnapshotAfterRestart() throws Exception {
         PublishedSnapshot snapshot = node.snapshot();
         node.close();
         try (DisposableState restarted = DisposableState.of(
                 disk, node.data.resolve("state"), RocksOptions.ofBudget(8 << 20), SnapshotPublisher.source(snapshot))) {
-            assertThat(snapshot.manifest().contradiction(restarted.header())).isEmpty();
+            assertThat(snapshot.manifest().findMismatch(restarted.header())).isEmpty();
         }
     }
 }

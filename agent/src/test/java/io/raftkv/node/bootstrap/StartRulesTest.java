@@ -196,7 +196,7 @@ class StartRulesTest {
             new Rule("only a member resumes", c -> !c.member(), EnumSet.complementOf(EnumSet.of(RESUME))));
 
     @Test
-    void shouldDecideEveryCombinationAsTheRulesSay() {
+    void shouldMatchRulesForEveryCombination() {
         List<Combination> combinations = combinations();
         assertThat(combinations).hasSize(3 * 5 * 4 * 3 * 2 * 2 * 2 * 5 * 2);
         for (Combination combination : combinations) {
@@ -212,7 +212,7 @@ class StartRulesTest {
     }
 
     @Test
-    void shouldSayWhyInOneLineAndNameARemedyWithEveryRefusal() {
+    void shouldGiveOneLineReasonAndRemedyForEveryRefusal() {
         for (Combination combination : combinations()) {
             StartDecision decision = decide(combination);
             assertThat(decision.text()).isNotBlank().doesNotContain("\n");
@@ -225,7 +225,7 @@ class StartRulesTest {
 
     /** Some of the log without its end, or none of raft/: what is whole in itself may still be half. */
     @Test
-    void shouldNeverStartOnHalfOfWhatBelongsHere() {
+    void shouldNeverStartOnPartiallyMovedDataDirectory() {
         for (Combination c : combinations()) {
             DataDirectoryStatus files = files(c.raft, c.wal, c.snapshots, c.situation, c.movedAway, true, false);
             StartDecision decision = StartRules.decide(
@@ -240,7 +240,7 @@ class StartRulesTest {
 
     /** The cluster that it asked may count on it already. */
     @Test
-    void shouldFoundNothingOnceItHasAskedForMembership() {
+    void shouldNeverBootstrapAfterRequestingToJoin() {
         for (Combination c : combinations()) {
             if (!c.newcomer()) {
                 continue;
@@ -264,7 +264,7 @@ class StartRulesTest {
     }
 
     @Test
-    void shouldNameTheCommandThatReplacesAFounderThatLostItsDisk() {
+    void shouldSuggestReplaceCommandForWipedBootstrapNode() {
         StartDecision decision = StartRules.decide(
                 files(
                         RaftDirStatus.ABSENT,
@@ -293,16 +293,16 @@ class StartRulesTest {
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChange situation,
+            IdentityChange identityChange,
             boolean movedAway) {
-        return files(raft, wal, snapshots, situation, movedAway, false, false);
+        return files(raft, wal, snapshots, identityChange, movedAway, false, false);
     }
 
     private static DataDirectoryStatus files(
             RaftDirStatus raft,
             WalFilesStatus wal,
             SnapshotDirStatus snapshots,
-            IdentityChange situation,
+            IdentityChange identityChange,
             boolean movedAway,
             boolean halfMoved,
             boolean halfJoined) {
@@ -313,7 +313,7 @@ class StartRulesTest {
                 "wal text",
                 snapshots,
                 "snapshots text",
-                situation,
+                identityChange,
                 movedAway ? Optional.of(Path.of("/var/lib/raftkv.backup.20250109-120000")) : Optional.empty(),
                 halfMoved,
                 halfJoined);
@@ -336,14 +336,14 @@ class StartRulesTest {
         for (RaftDirStatus raft : RaftDirStatus.values()) {
             for (WalFilesStatus wal : WalFilesStatus.values()) {
                 for (SnapshotDirStatus snapshots : SnapshotDirStatus.values()) {
-                    for (IdentityChange situation : IdentityChange.values()) {
+                    for (IdentityChange identityChange : IdentityChange.values()) {
                         for (Finding heard : Finding.values()) {
                             for (int bits = 0; bits < 16; bits++) {
                                 all.add(new Combination(
                                         raft,
                                         wal,
                                         snapshots,
-                                        situation,
+                                        identityChange,
                                         (bits & 1) > 0,
                                         (bits & 2) > 0,
                                         (bits & 4) > 0,

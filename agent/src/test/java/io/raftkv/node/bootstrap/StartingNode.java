@@ -34,7 +34,7 @@ public final class StartingNode {
     final List<PeerHello> asked = new ArrayList<>();
     final List<JoinRequest> joins = new ArrayList<>();
     private Disk disk = new LocalDisk();
-    JoinOutcome joinAnswer = new JoinOutcome.Refused("nobody said that this node may join");
+    JoinOutcome joinOutcome = new JoinOutcome.Refused("nobody said that this node may join");
 
     public StartingNode(Path data, String id, String... more) throws IOException {
         this.data = data;
@@ -62,7 +62,7 @@ public final class StartingNode {
     }
 
     public PreparedNode start() throws StartRefusedException, IOException, InterruptedException {
-        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.UNHEARD);
+        return NodeStartup.prepare(config(), disk, new World(), "test", WalListener.NONE, StartupWaitListener.NONE);
     }
 
     /** Starts it and lets it live. */
@@ -101,7 +101,7 @@ public final class StartingNode {
     }
 
     void admits(String clusterId, long epoch) {
-        joinAnswer = new JoinOutcome.Accepted(
+        joinOutcome = new JoinOutcome.Accepted(
                 new JoinResponse(clusterId, epoch, settings.get("raft.node_id"), "Nonvoter", false));
     }
 
@@ -171,7 +171,7 @@ public final class StartingNode {
         @Override
         public synchronized CompletableFuture<JoinOutcome> join(String baseUrl, JoinRequest request) {
             joins.add(request);
-            return CompletableFuture.completedFuture(joinAnswer);
+            return CompletableFuture.completedFuture(joinOutcome);
         }
     }
 }

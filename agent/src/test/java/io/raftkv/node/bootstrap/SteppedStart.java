@@ -85,24 +85,24 @@ public final class SteppedStart {
                 contacts,
                 "simulated",
                 WalListener.NONE,
-                StartupWaitListener.UNHEARD));
+                StartupWaitListener.NONE));
     }
 
     private record Environment(World world) implements StartEnvironment {
         @Override
         public DirectoryLock lock(Path dataDirectory) {
-            return DirectoryLock.unneeded();
+            return DirectoryLock.noOp();
         }
 
         @Override
-        public BootstrapCheckResult askBeforeFounding(
+        public BootstrapCheckResult checkBeforeBootstrap(
                 AgentConfig config, PeerClient contacts, String version, DataDirectoryScan found) {
             List<PeerHello> answers = new ArrayList<>();
             PeerHello mine = BootstrapCheck.hello(config, version, found);
             for (String url : BootstrapCheck.targets(config, found)) {
                 contacts.hello(url, mine).handle((answer, failure) -> answer != null && answers.add(answer));
             }
-            return BootstrapCheck.heard(config, answers, world.caller(config));
+            return BootstrapCheck.evaluate(config, answers, world.caller(config));
         }
 
         @Override

@@ -70,7 +70,7 @@ public final class HelloFixture {
         fence = new NodeFencer(SELF, none, gate, () -> true, memory, failure -> {
             throw new AssertionError(failure);
         });
-        fence.watch(new RunningEngine());
+        fence.attachEngine(new RunningEngine());
         introductions = new HelloHandler(
                 SELF,
                 new RunningEngine(),
@@ -87,8 +87,8 @@ public final class HelloFixture {
                 takesPlain,
                 directory,
                 new World(),
-                introductions::mine,
-                introductions::answered,
+                introductions::localHello,
+                introductions::onResponse,
                 clockNanos::get);
         service =
                 new MembershipService(null, gate, null, null, null, null, null, null, introductions, askingBack, null);
@@ -100,12 +100,12 @@ public final class HelloFixture {
         public List<HigherEpochMember> ahead = List.of();
 
         @Override
-        public void fence(FenceReason kind, long byEpoch, String toldBy) {
+        public void saveFence(FenceReason kind, long byEpoch, String toldBy) {
             fences.add(kind);
         }
 
         @Override
-        public void ahead(List<HigherEpochMember> members) throws IOException {
+        public void saveSuspension(List<HigherEpochMember> members) throws IOException {
             ahead = members;
         }
     }
@@ -114,15 +114,15 @@ public final class HelloFixture {
         MemberRecord record = new MemberRecord(
                 new NodeDescription(id, id + ":7000", http, "i-" + id, BootId.of(1, 0), "test", null), intent);
         Mutation.Put put = (Mutation.Put) MemberDirectory.put(record);
-        directory.applied(put.key(), new StoredValue(1, put.value()));
+        directory.onApplied(put.key(), new StoredValue(1, put.value()));
     }
 
     /** As the cluster records that a member was removed. */
     public void remove(String id) {
-        directory.applied(MemberDirectory.memberKey(id), null);
+        directory.onApplied(MemberDirectory.memberKey(id), null);
         Mutation.Put put =
                 (Mutation.Put) MemberDirectory.put(new MemberTombstone(id, id + ":7000", null, "i-" + id, 0));
-        directory.applied(put.key(), new StoredValue(2, put.value()));
+        directory.onApplied(put.key(), new StoredValue(2, put.value()));
     }
 
     public static EngineStatus status(EngineRole role, Optional<PeerAddress> leader, long applied) {

@@ -61,9 +61,9 @@ class OperationLeaseServiceTest {
         ProposerOptions options = new ProposerOptions(true, 100, 1 << 20, Duration.ZERO, 100);
         proposer = new Proposer(
                 engine, options, System::currentTimeMillis, () -> ClockReading.NONE, ProposerListener.NONE);
-        LeaderTracker leadership = new LeaderTracker(engine, new MemberDirectory());
-        CommandWriter writer = new CommandWriter(proposer, leadership::writeFailure, TIME);
-        MembershipWriter changes = new MembershipWriter(engine, writer, leadership, () -> upToDate, TIME);
+        LeaderTracker leaderTracker = new LeaderTracker(engine, new MemberDirectory());
+        CommandWriter writer = new CommandWriter(proposer, leaderTracker::writeFailure, TIME);
+        MembershipWriter changes = new MembershipWriter(engine, writer, leaderTracker, () -> upToDate, TIME);
         leases = new OperationLeaseService(record, changes, duties, gate, nanos::get, () -> 1_700_000_000_000L);
     }
 
@@ -74,7 +74,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldGiveTheLeaseToOneAndNameItToTheOthers() {
+    void shouldGrantLeaseAndReportHolderToOthers() {
         LeaseResponse alice = acquire("alice", null);
 
         assertThat(alice.lease()).isEqualTo(1);
@@ -83,7 +83,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldGiveTheLeaseToExactlyOneOfManyWhoAskAtOnce() {
+    void shouldGrantLeaseToExactlyOneConcurrentCaller() {
         AtomicInteger refusals = new AtomicInteger();
         List<CompletableFuture<LeaseResponse>> asked = IntStream.range(0, 50)
                 .mapToObj(i -> leases.acquire(new LeaseRequest("operator" + i, "upgrade", null, null)))
@@ -103,7 +103,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldLetALeaseExpireThatNobodyRenews() {
+    void shouldExpireUnrenewedLease() {
         acquire("alice", 10_000L);
         pass(Duration.ofSeconds(10));
         refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 0 s");
@@ -115,7 +115,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldSayHowLongALeaseLivesOnWhereThatIsKnown() {
+    void shouldReportRemainingTtlOnlyOnLeader() {
         acquire("alice", 10_000L);
         pass(Duration.ofSeconds(4));
         assertThat(leases.current().expiresInMs()).isEqualTo(6_000);
@@ -128,7 +128,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldKeepALeaseAliveThatIsRenewed() {
+    void shouldKeepRenewedLeaseAlive() {
         acquire("alice", 10_000L);
         for (int i = 0; i < 5; i++) {
             pass(Duration.ofSeconds(9));
@@ -138,10 +138,10 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldGrantTheWholeTimeAnewUnderANewLeader() {
+    void shouldResetTtlOnLeaderChange() {
         acquire("alice", 10_000L);
         pass(Duration.ofSeconds(60));
-        leases.leadershipGained();
+        leases.onLeadershipGained();
 
         refused(() -> acquire("bob", null), ErrorCode.LEASE_HELD, "expires in 10 s");
         pass(Duration.ofSeconds(11));
@@ -149,7 +149,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldLetASlowHolderGoOnWhileNobodyElseHasTakenItsLease() {
+    void shouldLetExpiredHolderContinueUntilLeaseIsTaken() {
         acquire("alice", 10_000L);
         pass(Duration.ofMinutes(5));
 
@@ -159,7 +159,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldLetSomebodyTakeOverExactlyTheLeaseThatTheySaw() {
+    void shouldAllowTakeoverOnlyWithCurrentLeaseNumber() {
         acquire("alice", null);
         refused(() -> takeOver("bob", 7), ErrorCode.LEASE_HELD, "alice holds lease 1");
 
@@ -170,7 +170,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldKeepChangesWithoutALeaseOutOnlyWhileSomebodyHoldsIt() {
+    void shouldRejectChangesWithoutLeaseOnlyWhileLeaseIsHeld() {
         leases.require(OptionalLong.empty());
         acquire("alice", 10_000L);
         refused(() -> leases.require(OptionalLong.empty()), ErrorCode.LEASE_HELD, "alice");
@@ -179,7 +179,7 @@ class OperationLeaseServiceTest {
     }
 
     @Test
-    void shouldNeverGiveANumberTwice() {
+    void shouldNeverReuseLeaseNumbers() {
         acquire("alice", null);
         assertThat(leases.release(1).join().held()).isFalse();
         assertThat(leases.release(1).join().held()).isFalse();
@@ -192,7 +192,7 @@ class OperationLeaseServiceTest {
 
     /** The lease of a snapshot from before alice's second one: her number must mean nothing after a restore. */
     @Test
-    void shouldEndTheLeaseOfAnEpochThatWasLeftAndFenceThoseThatItForgot() {
+    void shouldInvalidateAllLeasesFromPreviousEpoch() {
         acquire("alice", null);
         NodeIdentity self = new NodeIdentity(
                 "node1",
@@ -215,7 +215,7 @@ class OperationLeaseServiceTest {
 
     /** Its records are those of some time in the past, in which the lease may have been another one's. */
     @Test
-    void shouldNotJudgeALeaseBeforeItHasAppliedWhatEarlierLeadersCommitted() throws Exception {
+    void shouldApplyEarlierTermsBeforeCheckingLease() throws Exception {
         acquire("alice", null);
         upToDate = false;
         CompletableFuture<Void> asked = CompletableFuture.runAsync(() -> leases.require(OptionalLong.of(1)));
@@ -234,17 +234,17 @@ class OperationLeaseServiceTest {
         LeaseRecord afterRestart = new LeaseRecord();
         afterRestart.load(engine.keySpace);
 
-        assertThat(afterRestart.current().value().response()).isEqualTo(given);
+        assertThat(afterRestart.current().value().toResponse()).isEqualTo(given);
     }
 
     @Test
-    void shouldNotDecideWhereItDoesNotLead() {
+    void shouldRejectAcquireOnFollower() {
         engine.role = EngineRole.FOLLOWER;
         assertThatThrownBy(() -> acquire("alice", null)).isInstanceOf(NotLeaderException.class);
     }
 
     @Test
-    void shouldRefuseWhatCannotBeShownToAnybody() {
+    void shouldRejectInvalidHolderOrTtl() {
         refused(() -> acquire(" ", null), ErrorCode.BAD_REQUEST, "'holder' is missing");
         refused(() -> acquire("a\nb", null), ErrorCode.BAD_REQUEST, "one line");
         refused(() -> acquire("x".repeat(201), null), ErrorCode.BAD_REQUEST, "at most 200");
@@ -261,7 +261,7 @@ class OperationLeaseServiceTest {
     }
 
     private void pass(Duration time) {
-        leases.look();
+        leases.observeRenewal();
         nanos.addAndGet(time.toNanos());
     }
 
@@ -300,7 +300,7 @@ class OperationLeaseServiceTest {
             KvStateMachine.AppliedEntry applied = machine.apply(position, group);
             applied.changes().forEach((key, value) -> {
                 assertThat(key.space()).isEqualTo(KeyNamespace.SYSTEM);
-                record.applied(key.key(), value);
+                record.onApplied(key.key(), value);
             });
             return CompletableFuture.completedFuture(
                     new ProposalResult(position, applied.results(), System.nanoTime(), 0));

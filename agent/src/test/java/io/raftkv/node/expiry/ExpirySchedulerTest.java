@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 /** When keys and sessions end, in simulated time. */
 final class ExpirySchedulerTest {
     private static final Caller ANYBODY = Caller.TOLERATED;
-    private static final Duration LOOK = Duration.ofNanos(ExpiryScheduler.LOOK_NANOS);
+    private static final Duration LOOK = Duration.ofNanos(ExpiryScheduler.CHECK_INTERVAL_NANOS);
 
     private final SteppedExpiry node = new SteppedExpiry();
 
     @Test
-    void shouldEndAKeyNeverBeforeItsTimeAndSoonAfter() {
+    void shouldExpireKeyPromptlyButNeverEarly() {
         node.pass(ofHours(1));
         put("a", new ExpiryPolicy.Ttl(30_000));
 
@@ -44,11 +44,11 @@ final class ExpirySchedulerTest {
         node.pass(LOOK.multipliedBy(2));
 
         assertThat(has("a")).isFalse();
-        assertThat(node.service.figures().expiredKeys()).isEqualTo(1);
+        assertThat(node.service.stats().expiredKeys()).isEqualTo(1);
     }
 
     @Test
-    void shouldKeepAKeyThatWasWrittenAgain() {
+    void shouldNotExpireOverwrittenKey() {
         put("permanent", new ExpiryPolicy.Ttl(1000));
         put("longer", new ExpiryPolicy.Ttl(1000));
         put("permanent", null);
@@ -60,7 +60,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldFindAShortLifeThatBeginsBehindALongOne() {
+    void shouldExpireShortTtlWrittenAfterLongTtl() {
         put("long", new ExpiryPolicy.Ttl(ofDays(1).toMillis()));
         node.pass(ofSeconds(25));
         put("short", new ExpiryPolicy.Ttl(1000));
@@ -84,7 +84,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldNotEndSessionsBecauseTheLeaderHungHadNoMajorityOrServedNobody() {
+    void shouldNotExpireSessionsWhileLeaderIsHungIsolatedOrDrained() {
         long id = open(10);
 
         node.hang(ofMinutes(5));
@@ -102,7 +102,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldGiveEverySessionItsFullTimeUnderANewLeader() {
+    void shouldResetSessionTtlsOnLeaderChange() {
         long id = open(10);
         put("a", new ExpiryPolicy.Session(id));
         node.pass(ofMinutes(1).dividedBy(7));
@@ -118,7 +118,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldConfirmNoRenewalWithoutAMajority() {
+    void shouldNotConfirmRenewalWithoutQuorum() {
         long id = open(10);
         node.majority = false;
 
@@ -126,7 +126,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldConfirmNoRenewalOfASessionWhoseEndMayBeInTheLog() {
+    void shouldNotConfirmRenewalWhileExpiryMayBeInTheLog() {
         long id = open(1);
         node.losesProposals = true;
         node.pass(ofSeconds(2));
@@ -139,10 +139,10 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldWriteNothingForRenewalsOrWhileNothingCanEnd() {
+    void shouldWriteNoEntriesForRenewalsOrWhileNothingCanExpire() {
         put("a", new ExpiryPolicy.Ttl(1000));
         node.pass(ofSeconds(15));
-        assertThat(node.deadlines.needLooks()).isFalse();
+        assertThat(node.expiryState.needsExpiryChecks()).isFalse();
         long id = open(3);
         int entries = node.log.size();
 
@@ -155,7 +155,7 @@ final class ExpirySchedulerTest {
     }
 
     @Test
-    void shouldEndManyKeysInSmallCommandsThatLeaveSessionsTheirTurn() {
+    void shouldExpireKeysInBatchesWithoutStarvingSessions() {
         List<Mutation> many = IntStream.range(0, 5500)
                 .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.EMPTY, new ExpiryPolicy.Ttl(1000)))
                 .toList();
@@ -190,14 +190,14 @@ final class ExpirySchedulerTest {
         node.pass(ofSeconds(2));
 
         assertThat(node.state.header().keyCount()).isZero();
-        assertThat(node.service.figures())
+        assertThat(node.service.stats())
                 .extracting("sessions", "closed", "expired")
                 .containsExactly(0L, 1L, 1L);
     }
 
     /** Real time is the judge here, not the service clock. */
     @RepeatedTest(20)
-    void shouldEndNothingEarlyWhateverHappensToLeaders() {
+    void shouldNeverExpireEarlyUnderLeaderFaults() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         Map<String, Long> promisedUntil = new HashMap<>();
@@ -236,8 +236,8 @@ final class ExpirySchedulerTest {
         assertThat(node.state.header().keyCount()).as("seed %d", seed).isZero();
     }
 
-    private void put(String key, ExpiryPolicy lifetime) {
-        Mutation put = new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY, lifetime);
+    private void put(String key, ExpiryPolicy expiryPolicy) {
+        Mutation put = new Mutation.Put(Bytes.utf8(key), Bytes.EMPTY, expiryPolicy);
         node.submit(new Command.Write(KeyNamespace.DATA, List.of(), List.of(put)))
                 .join();
     }

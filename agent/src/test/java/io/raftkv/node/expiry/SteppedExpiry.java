@@ -22,9 +22,9 @@ public final class SteppedExpiry implements LeaderOperations {
     private final KvStateMachine machine = new KvStateMachine(state);
     long nanos;
     long term = 1;
-    final ExpiryState deadlines = new ExpiryState(state, () -> nanos);
-    final ExpiryScheduler expiry = new ExpiryScheduler(deadlines, this, () -> nanos);
-    public final RaftSessionService service = new RaftSessionService(deadlines, this, expiry, state, Runnable::run);
+    final ExpiryState expiryState = new ExpiryState(state, () -> nanos);
+    final ExpiryScheduler expiry = new ExpiryScheduler(expiryState, this, () -> nanos);
+    public final RaftSessionService service = new RaftSessionService(expiryState, this, expiry, state, Runnable::run);
     final List<CommandGroup> log = new ArrayList<>();
 
     Optional<ApiException> refusal = Optional.empty();
@@ -33,14 +33,19 @@ public final class SteppedExpiry implements LeaderOperations {
     boolean losesProposals;
 
     public SteppedExpiry() {
-        deadlines.follow(() -> term);
+        expiryState.updateLeadership(() -> term);
     }
 
     /** The thread of expiry runs meanwhile. */
     void pass(Duration time) {
         long until = nanos + time.toNanos();
         while (nanos < until) {
-            nanos = Math.min(until, nanos + (deadlines.needLooks() ? expiry.turn() : ExpiryScheduler.LOOK_NANOS));
+            nanos = Math.min(
+                    until,
+                    nanos
+                            + (expiryState.needsExpiryChecks()
+                                    ? expiry.runOnce()
+                                    : ExpiryScheduler.CHECK_INTERVAL_NANOS));
         }
     }
 
@@ -51,33 +56,33 @@ public final class SteppedExpiry implements LeaderOperations {
 
     /** A new leader knows only what the state says. */
     void elect(Duration without) {
-        deadlines.follow(() -> 0);
+        expiryState.updateLeadership(() -> 0);
         hang(without);
-        deadlines.load(state);
+        expiryState.load(state);
         term++;
-        deadlines.follow(() -> term);
+        expiryState.updateLeadership(() -> term);
     }
 
     @Override
-    public Optional<ApiException> refusal() {
+    public Optional<ApiException> rejection() {
         return refusal;
     }
 
     @Override
-    public Optional<ApiException> shortage() {
+    public Optional<ApiException> diskSpaceError() {
         return Optional.empty();
     }
 
     @Override
-    public CompletableFuture<?> confirm(long wanted) {
+    public CompletableFuture<?> confirmLeadership(long wanted) {
         return majority && wanted == term
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new ApiException(ErrorCode.NO_LEADER, "no majority"));
     }
 
     @Override
-    public CompletableFuture<Boolean> raiseFormats(String caller) {
-        return CompletableFuture.completedFuture(!deadlines.isInUse());
+    public CompletableFuture<Boolean> upgradeFormats(String caller) {
+        return CompletableFuture.completedFuture(!expiryState.isInUse());
     }
 
     @Override
@@ -85,12 +90,12 @@ public final class SteppedExpiry implements LeaderOperations {
         if (losesProposals) {
             return CompletableFuture.failedFuture(new ApiException(ErrorCode.OUTCOME_UNKNOWN, "lost"));
         }
-        ClockReading clock = command.isTimed() ? deadlines.reading() : null;
+        ClockReading clock = command.isTimed() ? expiryState.reading() : null;
         log.add(new CommandGroup(0, clock, List.of(command)));
         KvStateMachine.AppliedEntry applied = machine.apply(new LogPosition(term, log.size()), log.get(log.size() - 1));
         applied.changes().forEach((key, value) -> {
             if (key.space() == KeyNamespace.SYSTEM) {
-                deadlines.applied(key.key(), value);
+                expiryState.onApplied(key.key(), value);
             }
         });
         return CompletableFuture.completedFuture(applied.results().get(0));

@@ -23,11 +23,11 @@ final class DivergenceDetectorTest {
     }
 
     @Test
-    void shouldFindNothingInEqualReplicasAndAtDifferentIndexes() {
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "aa").hello());
-        hashes.heard(from("node3").hash(2 * INDEX, "bb").hello());
-        hashes.heard(from("node3").hello());
+    void shouldNotAlarmOnEqualHashesOrDifferentIndexes() {
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
+        hashes.onHello(from("node3").hash(2 * INDEX, "bb").hello());
+        hashes.onHello(from("node3").hello());
 
         assertThat(hashes.alarm()).isEmpty();
         assertThat(alarms).isEmpty();
@@ -35,55 +35,55 @@ final class DivergenceDetectorTest {
     }
 
     @Test
-    void shouldRaiseTheAlarmButNotAccuseANodeWhoseStateTheMajorityShares() {
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+    void shouldAlarmButKeepServingWhenMajorityAgreesWithThisNode() {
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
 
         assertThat(hashes.alarm().orElseThrow().details())
                 .containsOnly(
                         entry("index", Long.toString(INDEX)), entry("hash.node1", "aa"), entry("hash.node2", "bb"));
         assertThat(alarms).as("it could be this one").containsExactly(true);
-        hashes.heard(from("node3").hash(INDEX, "aa").hello());
+        hashes.onHello(from("node3").hash(INDEX, "aa").hello());
         assertThat(alarms).as("it is the other one").containsExactly(true, false);
         assertThat(hashes.alarm()).isPresent();
         assertThat(outvoted).isEmpty();
     }
 
     @Test
-    void shouldStopServingWhenTheMajorityHoldsAnotherState() {
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
-        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+    void shouldStopServingWhenMajorityHasDifferentState() {
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
         assertThat(outvoted).isEmpty();
 
-        hashes.own(INDEX, "aa");
+        hashes.localSample(INDEX, "aa");
 
         assertThat(outvoted).hasSize(1);
         assertThat(outvoted.get(0).remedy()).contains("raftkvctl replace node1");
     }
 
     @Test
-    void shouldStopNeitherOfTwoVotersNorAnyOfFourThatAreSplitInHalf() {
+    void shouldStopNoNodeOnEvenSplit() {
         hashes = among("node1", "node2");
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
         assertThat(hashes.alarm()).isPresent();
 
         hashes = among("node1", "node2", "node3", "node4");
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
-        hashes.heard(from("node3").hash(INDEX, "bb").hello());
-        hashes.heard(from("node4").hash(INDEX, "aa").hello());
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node4").hash(INDEX, "aa").hello());
         assertThat(hashes.alarm()).isPresent();
 
         assertThat(outvoted).isEmpty();
     }
 
     @Test
-    void shouldNotLetNonvotersAndStrangersOutvoteAVoter() {
+    void shouldNotLetNonvotersOrNonMembersOutvoteVoter() {
         hashes = among("node1");
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
-        hashes.heard(from("node3").hash(INDEX, "bb").hello());
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
 
         assertThat(hashes.alarm()).isPresent();
         assertThat(outvoted).isEmpty();
@@ -92,59 +92,59 @@ final class DivergenceDetectorTest {
     @Test
     void shouldLetTheVotersOutvoteANonvoter() {
         hashes = among("node2");
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
 
         assertThat(outvoted).hasSize(1);
     }
 
     @Test
-    void shouldCountOneMemberOnceHoweverOftenItSpeaks() {
-        hashes.own(INDEX, "aa");
+    void shouldCountEachMemberOnce() {
+        hashes.localSample(INDEX, "aa");
         for (int i = 0; i < 10; i++) {
-            hashes.heard(from("node2").hash(INDEX, "bb").hello());
+            hashes.onHello(from("node2").hash(INDEX, "bb").hello());
         }
         assertThat(outvoted).isEmpty();
     }
 
     @Test
-    void shouldEndTheAlarmWhenAllVotersAgreeAtALaterIndex() {
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
-        hashes.own(2 * INDEX, "cc");
-        hashes.heard(from("node2").hash(2 * INDEX, "cc").hello());
+    void shouldClearAlarmWhenAllVotersAgreeAtLaterIndex() {
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
+        hashes.localSample(2 * INDEX, "cc");
+        hashes.onHello(from("node2").hash(2 * INDEX, "cc").hello());
         assertThat(hashes.alarm()).as("node3 was not heard").isPresent();
-        hashes.heard(from("node2").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node2").hash(INDEX, "bb").hello());
         assertThat(alarms).as("a late word of the old difference").containsExactly(true, false);
 
-        hashes.heard(from("node3").hash(2 * INDEX, "cc").hello());
+        hashes.onHello(from("node3").hash(2 * INDEX, "cc").hello());
 
         assertThat(hashes.alarm()).isEmpty();
         assertThat(alarms).containsExactly(true, false);
     }
 
     @Test
-    void shouldEndTheAlarmWhenTheMemberThatDifferedHasBegunAnew() {
-        hashes.own(INDEX, "aa");
-        hashes.heard(from("node2").hash(INDEX, "aa").hello());
-        hashes.heard(from("node3").hash(INDEX, "bb").hello());
-        hashes.heard(from("node2").instance("after another replacement").hello());
+    void shouldClearAlarmWhenDivergentMemberIsReplaced() {
+        hashes.localSample(INDEX, "aa");
+        hashes.onHello(from("node2").hash(INDEX, "aa").hello());
+        hashes.onHello(from("node3").hash(INDEX, "bb").hello());
+        hashes.onHello(from("node2").instance("after another replacement").hello());
         assertThat(hashes.alarm()).as("node3 still differs").isPresent();
 
-        hashes.heard(from("node3").instance("after its replacement").hello());
+        hashes.onHello(from("node3").instance("after its replacement").hello());
 
         assertThat(hashes.alarm()).isEmpty();
     }
 
     @Test
-    void shouldTellTheSampleThatTheOtherCanCompare() {
+    void shouldReturnSampleThatPeerCanCompare() {
         assertThat(hashes.latest()).isNull();
-        assertThat(hashes.comparable(INDEX)).isNull();
-        hashes.own(INDEX, "aa");
-        hashes.own(2 * INDEX, "bb");
+        assertThat(hashes.sampleFor(INDEX)).isNull();
+        hashes.localSample(INDEX, "aa");
+        hashes.localSample(2 * INDEX, "bb");
         assertThat(hashes.latest()).isEqualTo(new StateHashSample(2 * INDEX, "bb"));
-        assertThat(hashes.comparable(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
-        assertThat(hashes.comparable(3 * INDEX)).isEqualTo(hashes.latest());
-        assertThat(hashes.comparable(null)).isEqualTo(hashes.latest());
+        assertThat(hashes.sampleFor(INDEX)).isEqualTo(new StateHashSample(INDEX, "aa"));
+        assertThat(hashes.sampleFor(3 * INDEX)).isEqualTo(hashes.latest());
+        assertThat(hashes.sampleFor(null)).isEqualTo(hashes.latest());
     }
 }

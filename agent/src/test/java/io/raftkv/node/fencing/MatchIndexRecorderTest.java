@@ -42,26 +42,26 @@ final class MatchIndexRecorderTest {
     Path directory;
 
     @Test
-    void shouldBeWrittenWhileThereAreWritesAndNotAfterItself() {
-        assertThat(MatchIndexRecorder.isWorthWriting(MatchIndexes.NOTHING, reached(10, 10), true))
+    void shouldRecordAfterWritesButNotAfterItsOwnEntry() {
+        assertThat(MatchIndexRecorder.shouldWrite(MatchIndexes.EMPTY, reached(10, 10), true))
                 .isTrue();
-        assertThat(MatchIndexRecorder.isWorthWriting(reached(10, 10), reached(15, 15), true))
+        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 10), reached(15, 15), true))
                 .isTrue();
-        assertThat(MatchIndexRecorder.isWorthWriting(reached(10, 10), reached(11, 11), false))
+        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 10), reached(11, 11), false))
                 .isFalse();
     }
 
     @Test
-    void shouldBeWrittenOnceMoreWhenAMemberThatLaggedHasCaughtUp() {
-        assertThat(MatchIndexRecorder.isWorthWriting(reached(10, 4), reached(11, 4), false))
+    void shouldRecordAgainWhenLaggingMemberCatchesUp() {
+        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 4), reached(11, 4), false))
                 .isFalse();
-        assertThat(MatchIndexRecorder.isWorthWriting(reached(10, 4), reached(11, 11), false))
+        assertThat(MatchIndexRecorder.shouldWrite(reached(10, 4), reached(11, 11), false))
                 .isTrue();
     }
 
     /** A member that restarts without a leader has applied nothing of its log, and is asked for its vote at once. */
     @Test
-    void shouldBeFoundInTheLogBeforeAnythingIsApplied() throws IOException {
+    void shouldLoadRecordFromLogBeforeAnythingIsApplied() throws IOException {
         try (Wal log = open()) {
             log.append(List.of(
                     entry(1, MatchIndexStore.put(reached(10, 7))),
@@ -69,26 +69,26 @@ final class MatchIndexRecorderTest {
                     entry(3, new Mutation.Put(Bytes.utf8("lease"), Bytes.utf8("{}")))));
 
             MatchIndexStore record = new MatchIndexStore();
-            record.search(log, 0);
+            record.scanWal(log, 0);
             Mutation.Put replayed = (Mutation.Put) MatchIndexStore.put(reached(10, 7));
-            record.applied(replayed.key(), new StoredValue(1, replayed.value()));
+            record.onApplied(replayed.key(), new StoredValue(1, replayed.value()));
 
-            assertThat(record.of(NODE2)).isEqualTo(12);
-            assertThat(record.toldTo(NODE2.toString()).instanceId()).isEqualTo("i2");
-            assertThat(record.of(new PeerAddress("node3", 7000))).isZero();
+            assertThat(record.matchIndexOf(NODE2)).isEqualTo(12);
+            assertThat(record.forHello(NODE2.toString()).instanceId()).isEqualTo("i2");
+            assertThat(record.matchIndexOf(new PeerAddress("node3", 7000))).isZero();
         }
     }
 
     /** Without a leader nothing is applied, and the only member that knows this node's log as longer may be a new one. */
     @Test
-    void shouldAskTheMembersThatOnlyTheLogNamesUntilItIsApplied() throws IOException {
+    void shouldContactMembersFromLogUntilLogIsApplied() throws IOException {
         MatchIndexStore record = new MatchIndexStore();
         try (Wal log = open()) {
             log.append(List.of(
                     entry(1, MatchIndexStore.put(reached(10, 7))),
                     entry(2, member("node3")),
                     entry(3, member("node1"))));
-            record.search(log, 0);
+            record.scanWal(log, 0);
         }
         AtomicReference<StateHeader> state = new AtomicReference<>(StateHeader.EMPTY);
         KnownPeerUrls asked =

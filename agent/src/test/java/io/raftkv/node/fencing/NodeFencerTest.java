@@ -32,20 +32,20 @@ final class NodeFencerTest {
     private final HelloFixture node = new HelloFixture();
 
     @Test
-    void shouldNotBelieveAHelloThatComesByItself() {
+    void shouldNotTrustUnsolicitedHello() {
         node.world.put("http://node2:8080", from("node2").hello());
 
         node.service.hello(from("node2").epoch(7).leads().hello(), true);
         node.service.hello(from("stranger").epoch(7).leads().hello(), true);
 
         assertThat(node.asked).containsExactly("http://node2:8080");
-        assertThat(node.gate.refusal()).isEmpty();
+        assertThat(node.gate.rejection()).isEmpty();
         assertThat(node.remembered).isEmpty();
-        assertThat(node.fence.isSilenced()).isFalse();
+        assertThat(node.fence.isFenced()).isFalse();
     }
 
     @Test
-    void shouldBeSupersededOnceTheMemberItselfConfirmsItAtItsRecordedAddress() {
+    void shouldBeSupersededOnceMemberConfirmsEpochAtRecordedAddress() {
         node.world.put(
                 "http://node2:8080",
                 from("node2").epoch(7).follows("node2:7000").hello());
@@ -59,77 +59,77 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldServeNobodyWhileAHigherEpochHasNoLeaderAndComeBackWithTheMember() {
-        node.introductions.answered(from("node2").epoch(7).hello());
+    void shouldSuspendOnLeaderlessHigherEpochAndResumeWhenMemberReturns() {
+        node.introductions.onResponse(from("node2").epoch(7).hello());
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
         assertThat(node.gate.isFenced()).as("it votes all the same").isFalse();
         assertThat(node.remembered).isEmpty();
         assertThat(node.engineStopped).isFalse();
 
-        node.introductions.answered(from("node3").hello());
+        node.introductions.onResponse(from("node3").hello());
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
 
-        node.introductions.answered(from("node2").hello());
-        assertThat(node.gate.refusal()).isEmpty();
+        node.introductions.onResponse(from("node2").hello());
+        assertThat(node.gate.rejection()).isEmpty();
     }
 
     @Test
-    void shouldLetAnOperatorRemoveTheMemberThatSuspendsItAndThenServeAgain() {
-        node.introductions.answered(from("node2").epoch(7).hello());
+    void shouldResumeAfterOperatorRemovesMemberWithHigherEpoch() {
+        node.introductions.onResponse(from("node2").epoch(7).hello());
 
-        assertThat(node.gate.refusal()).isPresent();
-        assertThat(node.gate.refusal().get().getMessage()).contains("raftkvctl remove node2");
-        assertThat(node.gate.removalRefusal()).isEmpty();
-        assertThat(node.gate.faultRefusal()).isPresent();
+        assertThat(node.gate.rejection()).isPresent();
+        assertThat(node.gate.rejection().get().getMessage()).contains("raftkvctl remove node2");
+        assertThat(node.gate.removalRejection()).isEmpty();
+        assertThat(node.gate.faultRejection()).isPresent();
 
         node.remove("node3");
-        node.fence.look(node.directory.contents());
+        node.fence.dropFormerMembers(node.directory.contents());
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
         node.remove("node2");
-        node.fence.look(node.directory.contents());
-        assertThat(node.gate.refusal()).isEmpty();
+        node.fence.dropFormerMembers(node.directory.contents());
+        assertThat(node.gate.rejection()).isEmpty();
     }
 
     @Test
-    void shouldRememberAHigherEpochWithoutALeaderUntilThatMemberIsBackOrRemoved() {
-        node.introductions.answered(from("node2").epoch(7).hello());
-        node.introductions.answered(from("node3").epoch(8).hello());
+    void shouldPersistLeaderlessHigherEpochUntilMemberReturnsOrIsRemoved() {
+        node.introductions.onResponse(from("node2").epoch(7).hello());
+        node.introductions.onResponse(from("node3").epoch(8).hello());
         assertThat(node.memory.ahead)
                 .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 8));
 
-        node.introductions.answered(from("node3").epoch(9).hello());
+        node.introductions.onResponse(from("node3").epoch(9).hello());
         assertThat(node.memory.ahead)
                 .containsExactly(new HigherEpochMember("node2", 7), new HigherEpochMember("node3", 9));
         assertThat(node.gate.problems(true).get(0).text()).contains("node3 in epoch 9");
 
-        node.introductions.answered(from("node2").hello());
+        node.introductions.onResponse(from("node2").hello());
         assertThat(node.memory.ahead).containsExactly(new HigherEpochMember("node3", 9));
         assertThat(node.gate.problems(true).get(0).text()).doesNotContain("node2");
 
         node.remove("node3");
-        node.fence.look(node.directory.contents());
+        node.fence.dropFormerMembers(node.directory.contents());
         assertThat(node.memory.ahead).isEmpty();
-        assertThat(node.gate.refusal()).isEmpty();
+        assertThat(node.gate.rejection()).isEmpty();
     }
 
     @Test
-    void shouldServeNobodyAfterARestartBeforeItIsClearWhatBecameOfTheHigherEpoch() {
-        node.fence.recall(List.of(new HigherEpochMember("node2", 7)));
+    void shouldStaySuspendedAfterRestartUntilHigherEpochIsResolved() {
+        node.fence.restoreSuspension(List.of(new HigherEpochMember("node2", 7)));
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
-        assertThat(node.gate.removalRefusal()).isEmpty();
+        assertThat(node.gate.removalRejection()).isEmpty();
         assertThat(node.engineStopped).isFalse();
 
-        node.introductions.answered(from("node3").leads().hello());
+        node.introductions.onResponse(from("node3").leads().hello());
         assertThat(node.gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
 
         node.remove("node2");
-        node.fence.look(node.directory.contents());
-        assertThat(node.gate.refusal()).isEmpty();
+        node.fence.dropFormerMembers(node.directory.contents());
+        assertThat(node.gate.rejection()).isEmpty();
         assertThat(node.memory.ahead).isEmpty();
     }
 
     @Test
-    void shouldNotBeHeldByOneWhoIsNoMemberOnceItKnowsItsOwnJoin() {
+    void shouldNotBeSuspendedByNonMemberOnceOwnJoinIsApplied() {
         Map<Boolean, Boolean> suspended = new HashMap<>();
         for (boolean knowsOwnJoin : new boolean[] {false, true}) {
             ServingGate gate = new ServingGate();
@@ -140,20 +140,20 @@ final class NodeFencerTest {
                     () -> knowsOwnJoin,
                     new HelloFixture.Remembered(),
                     failure -> {});
-            fence.recall(List.of(new HigherEpochMember("configured", 7)));
-            fence.look(node.directory.contents());
+            fence.restoreSuspension(List.of(new HigherEpochMember("configured", 7)));
+            fence.dropFormerMembers(node.directory.contents());
             suspended.put(knowsOwnJoin, gate.isClosed(NotServingReason.SUSPENDED));
         }
         assertThat(suspended).containsEntry(false, true).containsEntry(true, false);
     }
 
     @Test
-    void shouldNotServeAgainBeforeItIsForgottenOnDisk() {
+    void shouldNotResumeUntilSuspensionIsClearedOnDisk() {
         ServingGate gate = new ServingGate();
         List<Throwable> fatal = new ArrayList<>();
         FenceStore broken = new HelloFixture.Remembered() {
             @Override
-            public void ahead(List<HigherEpochMember> members) throws IOException {
+            public void saveSuspension(List<HigherEpochMember> members) throws IOException {
                 throw new IOException("Input/output error");
             }
         };
@@ -162,17 +162,17 @@ final class NodeFencerTest {
                     assertThat(gate.isClosed(NotServingReason.SUSPENDED)).isTrue();
                     fatal.add(failure);
                 });
-        fence.recall(List.of(new HigherEpochMember("node2", 7)));
+        fence.restoreSuspension(List.of(new HigherEpochMember("node2", 7)));
 
         node.remove("node2");
-        fence.look(node.directory.contents());
+        fence.dropFormerMembers(node.directory.contents());
 
         assertThat(fatal).hasSize(1);
     }
 
     @Test
-    void shouldRememberThatThisDirectoryIsAnOldCopyAndNotStartOnItAgain() {
-        node.introductions.answered(
+    void shouldMarkDataDirectoryStaleAndRefuseToRestart() {
+        node.introductions.onResponse(
                 from("node2").recorded("i1", BootId.of(9, 1), false).hello());
         assertThat(node.gate.isClosed(NotServingReason.DISOWNED)).isTrue();
         assertThat(node.remembered).containsExactly(FenceReason.OLD_COPY);
@@ -180,7 +180,7 @@ final class NodeFencerTest {
         HelloFixture next = new HelloFixture();
         StartupFenceCheck inquiry = new StartupFenceCheck(HelloFixture.SELF, StateHeader.EMPTY, null);
         for (FenceReason kind : List.of(FenceReason.OLD_COPY, FenceReason.OTHER_INSTANCE)) {
-            assertThatThrownBy(() -> inquiry.mayTakePart(
+            assertThatThrownBy(() -> inquiry.mayParticipate(
                             Optional.of(new FenceRecord(kind, 1, "node2")),
                             Set.of("http://node2:8080"),
                             Duration.ZERO,
@@ -193,18 +193,18 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldNotAskWhereAStrangerWantsItToAsk() {
+    void shouldNotContactAddressFromUnverifiedHello() {
         node.service.hello(from("node2").epoch(7).http("http://evil:8080").hello(), true);
-        node.clockNanos.addAndGet(HelloVerifier.PAUSE.toNanos());
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
         node.service.hello(from("node2").epoch(7).http("http://node2:8080/x?y=").hello(), true);
-        node.clockNanos.addAndGet(HelloVerifier.PAUSE.toNanos());
+        node.clockNanos.addAndGet(HelloVerifier.MIN_INTERVAL.toNanos());
         node.service.hello(from("node2").epoch(7).http("http://evil@node2:9090").hello(), true);
 
         assertThat(node.asked).containsOnly("http://node2:8080");
     }
 
     @Test
-    void shouldFindAMemberOnAnotherPortOfItsHostButNeverGiveUpEncryption() {
+    void shouldFindMemberOnNewPortWithoutDowngradingTls() {
         node.service.hello(from("node2").http("https://node2:8443").hello(), true);
         assertThat(node.asked).containsExactly("https://node2:8443");
 
@@ -214,7 +214,7 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldFollowAMemberBackFromTlsIfItTakesPlainItselfButNotAStranger() {
+    void shouldAllowTlsDowngradeOnlyForAuthenticatedMemberWhenPlaintextIsAccepted() {
         HelloFixture opening = new HelloFixture(true);
         for (String id : List.of("node2", "node3")) {
             opening.record(id, "https://" + id + ":8080", MemberIntent.VOTER);
@@ -225,7 +225,7 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldAskAMemberAtMostOnceASecondHoweverManyHellosComeInItsName() {
+    void shouldVerifyEachMemberAtMostOncePerSecond() {
         for (int i = 0; i < 1000; i++) {
             node.service.hello(from("node2").epoch(7).hello(), true);
             node.service.hello(from("stranger" + i).epoch(7).hello(), true);
@@ -238,7 +238,7 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldNotTakeAStateHashOrAnAddressFromAHelloThatComesByItself() {
+    void shouldIgnoreStateHashAndAddressInUnsolicitedHello() {
         node.service.hello(
                 from("node2")
                         .http("http://evil:8080")
@@ -251,7 +251,7 @@ final class NodeFencerTest {
     }
 
     @Test
-    void shouldStopAnEngineThatBeganAfterTheAnswer() {
+    void shouldStopEngineStartedAfterFencing() {
         HelloFixture other = new HelloFixture();
         NodeFencer fence = new NodeFencer(
                 HelloFixture.SELF,
@@ -260,11 +260,11 @@ final class NodeFencerTest {
                 () -> true,
                 new HelloFixture.Remembered(),
                 failure -> {});
-        fence.consider(from("node2").epoch(7).leads().hello());
-        assertThat(fence.isSilenced()).isTrue();
+        fence.onHelloResponse(from("node2").epoch(7).leads().hello());
+        assertThat(fence.isFenced()).isTrue();
 
         java.util.concurrent.atomic.AtomicBoolean closed = new java.util.concurrent.atomic.AtomicBoolean();
-        fence.watch(new RaftEngineStub() {
+        fence.attachEngine(new RaftEngineStub() {
             @Override
             public void close() {
                 closed.set(true);

@@ -22,11 +22,11 @@ final class PeerJudgementTest {
             HelloFixture.status(EngineRole.FOLLOWER, Optional.of(new PeerAddress("node2", 7000)), 10);
 
     private static void judged(EngineStatus own, Greeting answer, Verdict expected) {
-        assertThat(FencingPolicy.judge(SELF, own, true, answer.hello())).isEqualTo(expected);
+        assertThat(FencingPolicy.evaluate(SELF, own, true, answer.hello())).isEqualTo(expected);
     }
 
     @Test
-    void shouldJudgeByClusterAndEpochFirst() {
+    void shouldCheckClusterAndEpochFirst() {
         judged(LED, from("node2"), Verdict.FINE);
         judged(LED, from("node2").ofCluster("other").epoch(9).leads(), Verdict.FOREIGN);
         judged(LED, from("node2").ofCluster("other").recorded("i1", null, true).leads(), Verdict.FOREIGN);
@@ -37,7 +37,7 @@ final class PeerJudgementTest {
     }
 
     @Test
-    void shouldRecogniseAnOldCopyWhoeverSaysIt() {
+    void shouldDetectStaleDataDirectoryFromAnyPeer() {
         judged(LED, from("node2").applied(0).recorded("i1", BootId.of(6, 1), false), Verdict.OLD_COPY);
         judged(LED, from("node2").applied(0).recorded("i1", BootId.of(5, 2), false), Verdict.OLD_COPY);
         judged(LED, from("node2").recorded("i1", BootId.of(5, 1), false), Verdict.FINE);
@@ -47,7 +47,7 @@ final class PeerJudgementTest {
     }
 
     @Test
-    void shouldRecogniseALogThatHasBecomeShorterWhoeverSaysIt() {
+    void shouldDetectLostLogEntriesFromAnyPeer() {
         judged(LED, from("node2").applied(0).reached("i1", 11), Verdict.OLD_COPY);
         judged(LEADERLESS, from("node2").applied(0).reached("i1", 11), Verdict.OLD_COPY);
         judged(LED, from("node2").reached("i1", 10), Verdict.FINE);
@@ -56,7 +56,7 @@ final class PeerJudgementTest {
     }
 
     @Test
-    void shouldBelieveARemovalOrAnotherInstanceOnlyFromWhoCannotLagBehindThisNode() {
+    void shouldTrustRemovalOrReplacementOnlyFromUpToDatePeer() {
         judged(LED, from("node2").leads().recorded("i1", null, true), Verdict.REMOVED);
         judged(LED, from("node2").leads().recorded("i9", null, false), Verdict.OTHER_INSTANCE);
         judged(LED, from("node2").leads().recorded("i9", null, true), Verdict.REMOVED);
@@ -68,19 +68,20 @@ final class PeerJudgementTest {
     }
 
     @Test
-    void shouldNotBelieveALeaderOfBeforeTheOneThatItFollows() {
+    void shouldNotTrustStaleLeader() {
         judged(LED, from("node3").leads().recorded("i1", null, true), Verdict.FINE);
         judged(LED, from("node3").leads().recorded("i9", null, false), Verdict.FINE);
         judged(LEADERLESS, from("node3").leads().recorded("i1", null, true), Verdict.REMOVED);
     }
 
     @Test
-    void shouldBelieveOnlyALeaderBeforeItsOwnJoinIsApplied() {
+    void shouldTrustOnlyLeaderBeforeOwnJoinIsApplied() {
         EngineStatus empty = HelloFixture.status(EngineRole.FOLLOWER, Optional.empty(), 0);
         Greeting restarted = from("node2").applied(90).recorded("i1", null, true);
 
-        assertThat(FencingPolicy.judge(SELF, empty, false, restarted.hello())).isEqualTo(Verdict.FINE);
-        assertThat(FencingPolicy.judge(SELF, empty, false, restarted.leads().hello()))
+        assertThat(FencingPolicy.evaluate(SELF, empty, false, restarted.hello()))
+                .isEqualTo(Verdict.FINE);
+        assertThat(FencingPolicy.evaluate(SELF, empty, false, restarted.leads().hello()))
                 .isEqualTo(Verdict.REMOVED);
     }
 }

@@ -44,19 +44,19 @@ class StaleRecordsTest {
 
     @ParameterizedTest
     @CsvSource({"54, FINE", "59, FINE", "60, OTHER_INSTANCE"})
-    void shouldNotBelieveRecordsThatMayBeOlderThanThisNodesLog(long appliedThere, Verdict expected) {
+    void shouldNotTrustRecordsThatMayPredateLocalLog(long appliedThere, Verdict expected) {
         EngineStatus own = new StoppedEngine(54, 60).status();
 
-        assertThat(FencingPolicy.judge(SELF, own, true, answer(appliedThere))).isEqualTo(expected);
+        assertThat(FencingPolicy.evaluate(SELF, own, true, answer(appliedThere)))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"LEADER, false, false", "LEADER, true, true", "FOLLOWER, false, true"})
-    void shouldTellRecordsAsALeaderOnlyOnceItHasAppliedWhatEarlierLeadersCommitted(
-            EngineRole role, boolean leads, boolean tells) {
+    void shouldShareRecordsAsLeaderOnlyAfterApplyingEarlierTerms(EngineRole role, boolean leads, boolean tells) {
         MemberDirectory directory = directoryOf(member("node2", "old"), member("node1", SELF.instanceId()));
 
-        PeerHello answer = introductions(role, leads, directory).answer(hello("node2", 0, "null"));
+        PeerHello answer = introductions(role, leads, directory).reply(hello("node2", 0, "null"));
 
         assertThat(answer.knowsYou()).isTrue();
         assertThat(answer.you() != null).isEqualTo(tells);
@@ -65,10 +65,10 @@ class StaleRecordsTest {
     /** The records of its own former life are not enough: the one who asks may have been removed since. */
     @ParameterizedTest
     @ValueSource(strings = {"of its former life", "new"})
-    void shouldNotSayWhoIsAMemberBeforeItHasAppliedItsOwnJoin(String instanceId) {
+    void shouldNotReportMembershipBeforeOwnJoinIsApplied(String instanceId) {
         MemberDirectory directory = directoryOf(member("node2", "old"), member("node1", instanceId));
 
-        PeerHello answer = introductions(EngineRole.FOLLOWER, false, directory).answer(hello("node2", 0, "null"));
+        PeerHello answer = introductions(EngineRole.FOLLOWER, false, directory).reply(hello("node2", 0, "null"));
 
         assertThat(answer.knowsYou()).isEqualTo(instanceId.equals(SELF.instanceId()) ? true : null);
     }
@@ -84,7 +84,7 @@ class StaleRecordsTest {
         MemberDirectory directory = new MemberDirectory();
         for (MemberRecord member : members) {
             Mutation.Put record = (Mutation.Put) MemberDirectory.put(member);
-            directory.applied(record.key(), new StoredValue(1, record.value()));
+            directory.onApplied(record.key(), new StoredValue(1, record.value()));
         }
         return directory;
     }

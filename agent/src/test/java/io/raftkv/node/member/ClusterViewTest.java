@@ -45,7 +45,7 @@ final class ClusterViewTest {
     };
 
     @Test
-    void shouldListExactlyTheConfigurationAndWhoIsBetweenTheTwoStepsOfAPromotion() {
+    void shouldListExactlyConfiguredMembersAndPendingPromotions() {
         int states = Place.values().length * RECORDS.length;
         for (int world = 0; world < states * states * states; world++) {
             List<PeerAddress> voters = new ArrayList<>(List.of(HelloFixture.SELF.address()));
@@ -86,7 +86,7 @@ final class ClusterViewTest {
     /** Whoever goes on with the next node before this one votes may leave a cluster that cannot decide anything. */
     @ParameterizedTest
     @CsvSource({"VOTER,true", "PROMOTING,true", "NONVOTER,false", ",true"})
-    void shouldAwaitAVoteUntilItHasIt(MemberIntent intent, boolean awaits) {
+    void shouldReportPendingPromotionUntilNodeIsVoter(MemberIntent intent, boolean awaits) {
         PeerAddress own = HelloFixture.SELF.address();
         PeerAddress founder = new PeerAddress("host1", 7000);
         MemberDirectory directory = new MemberDirectory();
@@ -95,15 +95,15 @@ final class ClusterViewTest {
         }
 
         assertThat(view(new Membership(List.of(founder), List.of(own)), directory)
-                        .awaitsVote())
+                        .awaitsPromotion())
                 .isEqualTo(awaits);
         assertThat(view(new Membership(List.of(founder, own), List.of()), directory)
-                        .awaitsVote())
+                        .awaitsPromotion())
                 .isFalse();
     }
 
     @Test
-    void shouldSayHowFarBehindAMemberIsThatCannotBeReached() {
+    void shouldReportLagOfUnreachableMember() {
         PeerAddress away = new PeerAddress("host1", 7000);
         PeerAddress replaced = new PeerAddress("host2", 7000);
         MemberDirectory directory = new MemberDirectory();
@@ -115,7 +115,7 @@ final class ClusterViewTest {
                 List.of(
                         new MemberMatchIndex(away.toString(), null, "i", 880),
                         new MemberMatchIndex(replaced.toString(), null, "of its old disk", 900))));
-        reach.applied(put.key(), new StoredValue(1, put.value()));
+        reach.onApplied(put.key(), new StoredValue(1, put.value()));
         Membership membership = new Membership(List.of(HelloFixture.SELF.address(), away, replaced), List.of());
         PeerProgress unreachable = new PeerProgress(0, 60_000, false);
 
@@ -131,7 +131,7 @@ final class ClusterViewTest {
     private static void record(MemberDirectory directory, String id, PeerAddress address, MemberIntent intent) {
         Mutation.Put put = (Mutation.Put)
                 MemberDirectory.put(new MemberRecord(TestNodeDescriptions.at(id, address.toString(), null), intent));
-        directory.applied(put.key(), new StoredValue(1, put.value()));
+        directory.onApplied(put.key(), new StoredValue(1, put.value()));
     }
 
     private static ClusterView view(Membership membership, MemberDirectory directory) {

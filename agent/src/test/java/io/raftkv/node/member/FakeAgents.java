@@ -8,17 +8,17 @@ import java.util.Optional;
 /** Wherever a join asks, it finds this. */
 public record FakeAgents(Optional<PeerHello> hello, boolean raftPortOpen) implements PeerProbe {
     @Override
-    public Optional<VersionResponse> versionAt(String url) {
+    public Optional<VersionResponse> fetchVersion(String url) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<PeerHello> helloAt(String url) {
+    public Optional<PeerHello> fetchHello(String url) {
         return hello;
     }
 
     @Override
-    public boolean listens(PeerAddress address) {
+    public boolean isListening(PeerAddress address) {
         return raftPortOpen;
     }
 }

@@ -57,7 +57,7 @@ final class HttpPeerClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {404, 408, 425, 429, 500, 502, 503, 504, 507})
-    void shouldAskAgainWhereTheAnswerMayChange(int answer) {
+    void shouldRetryOnTransientError(int answer) {
         status = answer;
         body = "{\"error\":\"later\",\"code\":\"X\"}";
         assertThat(Await.failure(join())).hasMessageContaining(answer + ": later");
@@ -67,7 +67,7 @@ final class HttpPeerClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {400, 401, 403, 405, 409, 412, 413})
-    void shouldEndWithTheReasonWhereItWillNot(int answer) {
+    void shouldFailWithReasonOnPermanentError(int answer) {
         status = answer;
         body = "{\"error\":\"never, because\",\"code\":\"X\"}";
         assertThat(Await.result(join())).isEqualTo(new JoinOutcome.Refused(answer + ": never, because"));

@@ -32,7 +32,7 @@ class JoinProcedureTest {
             "node1", PeerAddress.parse("node1:7000"), "http://node1:8080", UUID.randomUUID(), 1, "i", 1, "1.0.0");
 
     @Test
-    void shouldRefuseAMemberThatCouldNotReachANodeWithoutRaftPort() {
+    void shouldRejectJoinOnStandaloneNode() {
         JoinProcedure joining = new JoinProcedure(NODE1, false, null, null, null, null);
 
         assertThatThrownBy(() -> joining.join(request("node4"), true))
@@ -45,7 +45,7 @@ class JoinProcedureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://bad host:8080", "ftp://node4:8080", "node4:8080", "http://", ""})
-    void shouldRefuseAnHttpAddressThatNobodyCouldCall(String http) {
+    void shouldRejectInvalidHttpAddress(String http) {
         JoinProcedure joining = new JoinProcedure(NODE1, true, null, null, null, null);
         JoinRequest request = new JoinRequest("node4", "node4:7000", http, null, null, null, null, null, null);
 
@@ -59,23 +59,23 @@ class JoinProcedureTest {
 
     /** It may run in another cluster, on another port: then it would stay a nonvoter that never answers. */
     @Test
-    void shouldWarnOfANodeThatItCouldNotAsk() {
+    void shouldWarnWhenJoiningNodeCannotBeProbed() {
         JoinProcedure joining =
                 new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), false), null);
         PeerAddress address = PeerAddress.parse("node4:7000");
 
-        assertThat(joining.refuseForeigner(request("node4"), address))
+        assertThat(joining.rejectForeignNode(request("node4"), address))
                 .contains("node4 does not respond at http://node4:8080", "runs in another cluster");
         JoinRequest itself = new JoinRequest("node4", "node4:7000", null, true, null, null, null, null, null);
-        assertThat(joining.refuseForeigner(itself, address)).isNull();
+        assertThat(joining.rejectForeignNode(itself, address)).isNull();
     }
 
     @Test
-    void shouldRefuseAMemberOfAnotherClusterThatAnswersElsewhere() {
+    void shouldRejectNodeWithOpenRaftPortButNoHttpResponse() {
         JoinProcedure joining =
                 new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null);
 
-        assertThatThrownBy(() -> joining.refuseForeigner(request("node4"), PeerAddress.parse("node4:7000")))
+        assertThatThrownBy(() -> joining.rejectForeignNode(request("node4"), PeerAddress.parse("node4:7000")))
                 .asInstanceOf(InstanceOfAssertFactories.type(ApiException.class))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT))
                 .extracting(ApiException::getMessage)
@@ -85,48 +85,49 @@ class JoinProcedureTest {
 
     /** The remedy for an emptied disk would take the healthy member out of the cluster. */
     @Test
-    void shouldTellACopiedConfigurationFromAnEmptiedDisk() {
+    void shouldDistinguishCopiedConfigurationFromWipedDisk() {
         MemberRecord member = new MemberRecord(
                 new NodeDescription("node1", "node1:7000", "http://node1:8080", "its own", 1, "test", null),
                 MemberIntent.VOTER);
-        MemberRecords contents = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
-        PeerHello itself = PeerHello.question(member.node(), "c", 1, 1);
+        MemberRecords memberRecords = new MemberRecords(Map.of("node1", new VersionedRecord<>(member, 1)), Map.of());
+        PeerHello itself = PeerHello.probe(member.node(), "c", 1, 1);
         JoinRequest another = new JoinRequest("node1", "node1:7000", null, true, "other", null, null, null, null);
 
         assertThatThrownBy(() -> new JoinProcedure(
                                 NODE1, true, null, null, new FakeAgents(Optional.of(itself), true), null)
-                        .refuseNamesake(another, contents))
+                        .rejectDuplicateNodeId(another, memberRecords))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("set raft.node_id")
                 .hasMessageNotContaining("replace");
         new JoinProcedure(NODE1, true, null, null, new FakeAgents(Optional.empty(), true), null)
-                .refuseNamesake(another, contents);
+                .rejectDuplicateNodeId(another, memberRecords);
     }
 
     /** A later program may have taught the others what this one does not know. */
     @Test
-    void shouldRefuseAProgramThatCannotReadWhatTheClusterWrites() {
+    void shouldRejectVersionThatCannotReadClusterFormats() {
         SupportedFormats later = new SupportedFormats(Map.of("command", 3), Map.of("command", 2));
         Map<String, Integer> updated = Map.of("command", 3);
 
-        FormatNegotiation.require(updated, "node4", "1.3.0", later);
-        FormatNegotiation.require(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
-        assertThatThrownBy(() -> FormatNegotiation.require(updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
+        FormatNegotiation.requireCompatible(updated, "node4", "1.3.0", later);
+        FormatNegotiation.requireCompatible(Map.of(), "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED);
+        assertThatThrownBy(() ->
+                        FormatNegotiation.requireCompatible(updated, "node4", "1.0.0", SupportedFormats.NOT_ANNOUNCED))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("node4 runs raftkv-agent 1.0.0")
                 .hasMessageContaining("this cluster writes version 3");
-        assertThatThrownBy(() -> FormatNegotiation.require(Map.of(), "node4", "1.3.0", later))
+        assertThatThrownBy(() -> FormatNegotiation.requireCompatible(Map.of(), "node4", "1.3.0", later))
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("from version 2 to 3, but this cluster writes version 1");
     }
 
     @Test
-    void shouldAdmitAnEarlierProgramUntilThereAreTokensOrLifetimes() {
-        FormatNegotiation.require(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
-        for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.TIMED)) {
-            FormatNegotiation.require(written, "node4", "1.2.0", AgentFormats.READ);
-            assertThatThrownBy(
-                            () -> FormatNegotiation.require(written, "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED))
+    void shouldAdmitOlderVersionUntilTokensOrTtlsAreUsed() {
+        FormatNegotiation.requireCompatible(Map.of(), "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED);
+        for (Map<String, Integer> written : List.of(Map.of("access", 2), AgentFormats.WITH_TTL)) {
+            FormatNegotiation.requireCompatible(written, "node4", "1.2.0", AgentFormats.READABLE);
+            assertThatThrownBy(() -> FormatNegotiation.requireCompatible(
+                            written, "node4", "1.1.0", SupportedFormats.NOT_ANNOUNCED))
                     .hasMessageContaining("but this cluster writes version 2");
         }
     }

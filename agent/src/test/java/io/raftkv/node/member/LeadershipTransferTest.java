@@ -42,7 +42,7 @@ final class LeadershipTransferTest {
     private final Map<PeerAddress, PeerProgress> progress = new HashMap<>();
 
     @Test
-    void shouldChooseTheVoterThatNeedsLeastToCatchUp() {
+    void shouldChooseMostUpToDateVoter() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
         assertThat(chosen()).isEqualTo("node3");
@@ -52,7 +52,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void shouldPassOverADrainedVoterAlthoughItIsFurther() {
+    void shouldSkipDrainedVoterEvenIfMoreUpToDate() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
         says("node3", true);
@@ -73,80 +73,80 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void shouldNotGoByWhatAVoterSaidLongAgo() {
+    void shouldIgnoreStaleDrainStatus() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
         says("node3", true);
-        nanos.addAndGet(HelloSender.HEARD_WITHIN.toNanos() + 1);
+        nanos.addAndGet(HelloSender.MAX_HELLO_AGE.toNanos() + 1);
 
         assertThat(chosen()).isEqualTo("node3");
     }
 
     @Test
-    void shouldChooseTheVoterThatHasRunLongestUnlessItIsUnfit() {
+    void shouldChooseEligibleVoterWithLongestUptime() {
         progress.put(NODE2, new PeerProgress(90, 10, false));
         progress.put(NODE3, new PeerProgress(110, 10, false));
-        peers.heard(hello("node2", 1, false, 1_000L));
+        peers.update(hello("node2", 1, false, 1_000L));
         nanos.addAndGet(Duration.ofSeconds(4).toNanos());
-        peers.heard(hello("node3", 1, false, 3_000L));
+        peers.update(hello("node3", 1, false, 3_000L));
         assertThat(chosen()).as("five seconds by now").isEqualTo("node2");
 
         progress.put(NODE2, new PeerProgress(9, 10, false));
         assertThat(chosen()).as("far behind").isEqualTo("node3");
 
         progress.put(NODE2, new PeerProgress(110, 10, false));
-        peers.heard(hello("node2", 1, true, 5_000L));
+        peers.update(hello("node2", 1, true, 5_000L));
         assertThat(chosen()).as("drained").isEqualTo("node3");
     }
 
     @Test
-    void shouldPassOverAVoterThatHasStartedAgainSinceItAnswered() {
+    void shouldSkipVoterThatRestartedSinceLastResponse() {
         progress.put(NODE2, new PeerProgress(110, 10, false));
         progress.put(NODE3, new PeerProgress(100, 10, false));
-        peers.heard(hello("node2", 1, false, 60_000L));
-        peers.heard(hello("node3", 1, false, 3_000L));
+        peers.update(hello("node2", 1, false, 60_000L));
+        peers.update(hello("node3", 1, false, 3_000L));
 
-        peers.calledBy(hello("node2", 2, false, null));
+        peers.onIncomingHello(hello("node2", 2, false, null));
         assertThat(chosen()).isEqualTo("node3");
 
-        peers.heard(hello("node2", 1, false, 60_000L));
+        peers.update(hello("node2", 1, false, 60_000L));
         assertThat(chosen()).as("the call was not its own").isEqualTo("node2");
     }
 
     /** A quick rolling restart is over before the leader asks again. */
     @Test
-    void shouldChooseTheVoterThatStartedFirstWhenNeitherHasAnsweredSince() {
+    void shouldChooseEarliestStartedVoterWhenNeitherRespondedSinceRestart() {
         progress.put(NODE2, new PeerProgress(100, 10, false));
         progress.put(NODE3, new PeerProgress(110, 10, false));
-        peers.heard(hello("node2", 1, false, 3_000L));
-        peers.heard(hello("node3", 1, false, 60_000L));
+        peers.update(hello("node2", 1, false, 3_000L));
+        peers.update(hello("node3", 1, false, 60_000L));
 
-        peers.calledBy(hello("node2", 2, false, null));
+        peers.onIncomingHello(hello("node2", 2, false, null));
         nanos.addAndGet(Duration.ofSeconds(3).toNanos());
-        peers.calledBy(hello("node3", 2, false, null));
+        peers.onIncomingHello(hello("node3", 2, false, null));
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        peers.calledBy(hello("node2", 2, false, 4_000L));
+        peers.onIncomingHello(hello("node2", 2, false, 4_000L));
 
         assertThat(chosen()).isEqualTo("node2");
     }
 
     @Test
-    void shouldCountAnEarlierVersionFromWhenItsProcessWasFirstHeard() {
+    void shouldMeasureUptimeOfOlderVersionFromFirstHello() {
         progress.put(NODE2, new PeerProgress(100, 10, false));
         progress.put(NODE3, new PeerProgress(110, 10, false));
-        peers.heard(hello("node2", 1, false, null));
+        peers.update(hello("node2", 1, false, null));
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-        peers.heard(hello("node2", 1, false, null));
-        peers.heard(hello("node3", 1, false, 3_000L));
+        peers.update(hello("node2", 1, false, null));
+        peers.update(hello("node3", 1, false, 3_000L));
         assertThat(chosen()).isEqualTo("node2");
 
-        peers.heard(hello("node2", 2, false, null));
+        peers.update(hello("node2", 2, false, null));
         assertThat(chosen()).isEqualTo("node3");
     }
 
     /** When all machines are shut down together, nobody is left to wait for. */
     @Test
-    void shouldNotWaitOutTheTimeWhenTheSuccessorStopsToo() {
+    void shouldFailFastWhenSuccessorAlsoStops() {
         progress.put(NODE2, new PeerProgress(110, 10, false));
         ObedientEngine stopping = new ObedientEngine() {
             @Override
@@ -156,12 +156,12 @@ final class LeadershipTransferTest {
             }
         };
 
-        assertThatThrownBy(transfer(stopping, Duration.ofMinutes(1))::awayFromHere)
+        assertThatThrownBy(transfer(stopping, Duration.ofMinutes(1))::transferToBestSuccessor)
                 .hasMessageContaining("node2, which no longer responds");
     }
 
     private void says(String node, boolean drained) {
-        peers.heard(hello(node, 1, drained, null));
+        peers.update(hello(node, 1, drained, null));
     }
 
     private static PeerHello hello(String id, long bootId, boolean drained, Long uptimeMillis) {

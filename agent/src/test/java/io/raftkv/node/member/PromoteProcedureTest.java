@@ -8,20 +8,20 @@ import org.junit.jupiter.api.Test;
 /** When a member is near enough for a vote. */
 final class PromoteProcedureTest {
     @Test
-    void shouldCountWhatAMemberLacks() {
+    void shouldComputeMemberLag() {
         assertThat(PromoteProcedure.lag(new PeerProgress(70, 0, false), 100)).isEqualTo(30);
         assertThat(PromoteProcedure.lag(new PeerProgress(101, 0, false), 100)).isZero();
     }
 
     /** A cluster that was just restored has fewer entries than a member may be behind. */
     @Test
-    void shouldGiveNoVoteToAMemberThatHoldsNothing() {
-        long shortLog = PromoteProcedure.LAG_ENTRIES_MAX / 2;
+    void shouldNotPromoteMemberWithEmptyLog() {
+        long shortLog = PromoteProcedure.MAX_LAG_ENTRIES / 2;
 
         assertThat(PromoteProcedure.lag(new PeerProgress(0, 0, false), shortLog))
-                .isGreaterThan(PromoteProcedure.LAG_ENTRIES_MAX);
+                .isGreaterThan(PromoteProcedure.MAX_LAG_ENTRIES);
         assertThat(PromoteProcedure.lag(new PeerProgress(40, -1, false), shortLog))
-                .isGreaterThan(PromoteProcedure.LAG_ENTRIES_MAX);
-        assertThat(PromoteProcedure.lag(null, shortLog)).isGreaterThan(PromoteProcedure.LAG_ENTRIES_MAX);
+                .isGreaterThan(PromoteProcedure.MAX_LAG_ENTRIES);
+        assertThat(PromoteProcedure.lag(null, shortLog)).isGreaterThan(PromoteProcedure.MAX_LAG_ENTRIES);
     }
 }

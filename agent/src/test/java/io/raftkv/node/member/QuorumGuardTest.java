@@ -11,7 +11,7 @@ final class QuorumGuardTest {
     private static final int VOTERS_MAX = 7;
 
     @Test
-    void shouldAllowExactlyTheRemovalsAfterWhichTheRestCanDecide() {
+    void shouldAllowExactlyTheRemovalsThatPreserveQuorum() {
         for (int size = 1; size <= VOTERS_MAX; size++) {
             for (int alive = 0; alive < 1 << size; alive++) {
                 List<VoterLiveness> voters = voters(size, alive);
@@ -19,23 +19,23 @@ final class QuorumGuardTest {
                     int left = size - 1;
                     int answering = Integer.bitCount(alive & ~(1 << target));
                     boolean decides = left > 0 && 2 * answering > left;
-                    assertThat(QuorumGuard.refusal("n" + target, voters).isEmpty())
+                    assertThat(QuorumGuard.checkRemoval("n" + target, voters).isEmpty())
                             .as("remove n%s of %s, alive %s", target, size, Integer.toBinaryString(alive))
                             .isEqualTo(decides);
                 }
-                assertThat(QuorumGuard.refusal("nonvoter", voters)).isEmpty();
+                assertThat(QuorumGuard.checkRemoval("nonvoter", voters)).isEmpty();
             }
         }
     }
 
     @Test
-    void shouldSpellOutTheArithmeticAndWhoIsSilent() {
+    void shouldExplainQuorumCountAndListUnreachableVoters() {
         List<VoterLiveness> voters = List.of(
                 new VoterLiveness("n0", true, 0),
                 new VoterLiveness("n1", true, 10),
                 new VoterLiveness("n2", false, 65_000),
                 new VoterLiveness("n3", false, -1));
-        assertThat(QuorumGuard.refusal("n1", voters))
+        assertThat(QuorumGuard.checkRemoval("n1", voters))
                 .hasValueSatisfying(text -> assertThat(text)
                         .contains(
                                 "without n1 the cluster would lose quorum: 2 of the 3 remaining voters must respond to the leader, and only 1 does")

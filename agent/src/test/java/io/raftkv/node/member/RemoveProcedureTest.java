@@ -41,7 +41,7 @@ class RemoveProcedureTest {
     private final Engine engine = new Engine();
 
     @Test
-    void shouldNotCarryOutARemovalThatWouldStopTheClusterNow() {
+    void shouldDeferRemovalThatWouldLoseQuorum() {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 60_000, false));
 
@@ -53,7 +53,7 @@ class RemoveProcedureTest {
 
     /** It was heard a moment ago, and answers no heartbeat any more. */
     @Test
-    void shouldNotCountOnAVoterThatHasJustDied() {
+    void shouldNotCountVoterThatJustFailed() {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 0, false));
         traffic.put(FORMER_LEADER, new PeerTraffic(1, 1, 0, 5, 1));
@@ -65,7 +65,7 @@ class RemoveProcedureTest {
     }
 
     @Test
-    void shouldCarryItOutOnceTheFormerLeaderIsBack() {
+    void shouldCompleteRemovalOnceFormerLeaderReturns() {
         progress.put(LEAVING, new PeerProgress(9, 0, false));
         progress.put(FORMER_LEADER, new PeerProgress(9, 0, false));
 
@@ -77,13 +77,13 @@ class RemoveProcedureTest {
         MemberDirectory directory = new MemberDirectory();
         MemberRecord member =
                 new MemberRecord(TestNodeDescriptions.at("node3", LEAVING.toString(), null), MemberIntent.LEAVING);
-        directory.applied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
-        LeaderTracker leadership = new LeaderTracker(engine, directory);
+        directory.onApplied(MemberDirectory.memberKey("node3"), new StoredValue(1, SystemRecordCache.encode(member)));
+        LeaderTracker leaderTracker = new LeaderTracker(engine, directory);
         ClusterView view = new ClusterView(
                 HelloFixture.SELF, engine, directory, new PeerHelloCache(() -> 0), new MatchIndexStore(), WINDOW);
-        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leadership, WINDOW, WINDOW);
-        MembershipWriter changes = new MembershipWriter(engine, null, leadership, () -> true, WINDOW);
-        new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer).carryOn(member);
+        LeadershipTransfer transfer = new LeadershipTransfer(engine, view, leaderTracker, WINDOW, WINDOW);
+        MembershipWriter changes = new MembershipWriter(engine, null, leaderTracker, () -> true, WINDOW);
+        new RemoveProcedure(HelloFixture.SELF, directory, changes, transfer).resume(member);
     }
 
     /** What comes after it is not this test's. */

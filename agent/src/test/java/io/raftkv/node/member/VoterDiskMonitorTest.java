@@ -49,7 +49,7 @@ final class VoterDiskMonitorTest {
     }
 
     private void says(String node, PeerStorageStatus storage) {
-        peers.heard(new PeerHello(
+        peers.update(new PeerHello(
                 TestNodeDescriptions.called(node),
                 "c",
                 1,
@@ -67,12 +67,12 @@ final class VoterDiskMonitorTest {
     }
 
     private String leaderAfterLook() {
-        voters.look();
+        voters.check();
         return engine.leader.host();
     }
 
     @Test
-    void shouldHandOverToAVoterWithPlentyOfRoom() {
+    void shouldTransferLeadershipToVoterWithAmpleDiskSpace() {
         says("node2", ENOUGH);
         says("node3", PLENTY);
         assertThat(leaderAfterLook()).isEqualTo("node1");
@@ -82,7 +82,7 @@ final class VoterDiskMonitorTest {
     }
 
     @Test
-    void shouldNotPassLeadershipToAndFro() {
+    void shouldNotFlapLeadership() {
         says("node2", PLENTY);
         says("node3", PLENTY);
         mine = FULL;
@@ -97,7 +97,7 @@ final class VoterDiskMonitorTest {
     }
 
     @Test
-    void shouldKeepLeadingWhereNobodyElseHelps() {
+    void shouldKeepLeadershipWithoutBetterCandidate() {
         mine = FULL;
         says("node2", ENOUGH);
         says("node3", ENOUGH);
@@ -112,33 +112,33 @@ final class VoterDiskMonitorTest {
     }
 
     @Test
-    void shouldRefuseWritesFromALeaderWithRoomWhereAMajorityHasNone() {
+    void shouldRejectWritesWhenMajorityLacksDiskSpace() {
         says("node2", FULL);
         says("node3", DELETED);
-        voters.look();
-        assertThat(voters.refusal()).map(ApiException::code).contains(ErrorCode.NO_SPACE);
-        assertThat(voters.refusal().orElseThrow().getMessage())
+        voters.check();
+        assertThat(voters.rejection()).map(ApiException::code).contains(ErrorCode.NO_SPACE);
+        assertThat(voters.rejection().orElseThrow().getMessage())
                 .contains("node2 has 99 bytes free, less than its reserve of 100")
                 .contains("the files of node3 were deleted");
 
         says("node2", ENOUGH);
-        voters.look();
-        assertThat(voters.refusal()).isEmpty();
+        voters.check();
+        assertThat(voters.rejection()).isEmpty();
     }
 
     /** Silence of both is no reason, but the last one with room must not be filled up by a majority of two. */
     @Test
-    void shouldCountOnNobodyWhoIsAwayOnceAnotherIsFull() {
-        voters.look();
-        assertThat(voters.refusal()).isEmpty();
+    void shouldNotCountUnreachableVoterOnceAnotherIsFull() {
+        voters.check();
+        assertThat(voters.rejection()).isEmpty();
 
         says("node2", FULL);
-        voters.look();
-        assertThat(voters.refusal()).isPresent();
+        voters.check();
+        assertThat(voters.rejection()).isPresent();
     }
 
     @Test
-    void shouldKnowWhetherTheOthersHaveTheirFiles() {
+    void shouldReportWhetherOtherVotersHaveTheirFiles() {
         assertThat(voters.isSafeWithoutThisNode()).as("nobody answers").isFalse();
         says("node2", FULL);
         says("node3", null);

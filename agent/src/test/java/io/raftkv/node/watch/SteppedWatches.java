@@ -31,7 +31,7 @@ final class SteppedWatches implements WatchBackend {
 
     final MemoryKeySpace state = new MemoryKeySpace();
     final List<CompletableFuture<Long>> rounds = new ArrayList<>();
-    final WatchHub watches;
+    final WatchHub watchHub;
     Optional<ApiException> refusal = Optional.empty();
     /** Whether rounds are confirmed at once; else they wait in {@link #rounds}. */
     boolean confirming = true;
@@ -51,7 +51,7 @@ final class SteppedWatches implements WatchBackend {
     private final WatchEncoder object = new Numbering(false);
 
     SteppedWatches() {
-        watches = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.BYTES_MIN, 32 * HELD_BYTES), () -> nanos);
+        watchHub = new WatchHub(this, 0, WatchLimits.of(WatchBuffer.MIN_BYTES, 32 * HELD_BYTES), () -> nanos);
     }
 
     /** Encodes news as their number, with the size that they would have. */
@@ -63,10 +63,10 @@ final class SteppedWatches implements WatchBackend {
         }
 
         @Override
-        public byte[] encode(WatchResponse news, boolean values) {
-            encoded.add(news);
-            int bytes = news.changes().stream()
-                    .mapToInt(change -> change.weight(values))
+        public byte[] encode(WatchResponse watchResponse, boolean values) {
+            encoded.add(watchResponse);
+            int bytes = watchResponse.changes().stream()
+                    .mapToInt(change -> change.estimatedBytes(values))
                     .sum();
             return ByteBuffer.allocate(Integer.BYTES + bytes)
                     .putInt(encoded.size() - 1)
@@ -74,7 +74,7 @@ final class SteppedWatches implements WatchBackend {
         }
 
         @Override
-        public boolean isDivisible() {
+        public boolean isSplittable() {
             return divisible;
         }
     }
@@ -83,21 +83,21 @@ final class SteppedWatches implements WatchBackend {
     final class Client implements WatchSink {
         final List<WatchResponse> got = new ArrayList<>();
         WatchSubscription subscription;
-        WatchTermination ending;
+        WatchTermination watchTermination;
         boolean allowed = true;
         boolean stalled;
         boolean disconnected;
         private boolean writing;
 
         @Override
-        public boolean isAllowed() {
+        public boolean isAuthorized() {
             return allowed;
         }
 
         @Override
         public void send(WatchDelivery delivery, WatchSubscription own) {
             assertThat(writing).as("a second write under way").isFalse();
-            assertThat(ending).as("a write after the end").isNull();
+            assertThat(watchTermination).as("a write after the end").isNull();
             got.add(encoded.get(ByteBuffer.wrap(delivery.bytes()).getInt()));
             writing = true;
             if (!stalled) {
@@ -116,7 +116,7 @@ final class SteppedWatches implements WatchBackend {
         @Override
         public void end(WatchTermination why, WatchSubscription own) {
             assertThat(writing).as("an end while a write is under way").isFalse();
-            ending = why;
+            watchTermination = why;
             own.close();
         }
 
@@ -127,7 +127,7 @@ final class SteppedWatches implements WatchBackend {
 
         List<String> keys() {
             return got.stream()
-                    .flatMap(news -> news.changes().stream())
+                    .flatMap(watchResponse -> watchResponse.changes().stream())
                     .map(change -> change.key().toUtf8())
                     .toList();
         }
@@ -141,8 +141,8 @@ final class SteppedWatches implements WatchBackend {
 
     Client open(KeyRange range, Optional<Long> after, boolean initial, Optional<Duration> patience) {
         Client client = new Client();
-        WatchSpec subject = new WatchSpec(range, true, patience.isPresent() ? object : lines);
-        client.subscription = watches.enter(new WatchRequest(subject, after, initial, patience), client);
+        WatchSpec watchSpec = new WatchSpec(range, true, patience.isPresent() ? object : lines);
+        client.subscription = watchHub.register(new WatchRequest(watchSpec, after, initial, patience), client);
         return client;
     }
 
@@ -164,12 +164,12 @@ final class SteppedWatches implements WatchBackend {
 
     void apply(Command... commands) {
         ApplyResult run = run(commands);
-        watches.applied(run.trail(), run.header());
+        watchHub.onApplied(run.trail(), run.header());
     }
 
     /** As if the state after these commands had come in a snapshot. */
     void install(Command... commands) {
-        watches.replaced(run(commands).header());
+        watchHub.onStateReplaced(run(commands).header());
     }
 
     private ApplyResult run(Command... commands) {
@@ -180,29 +180,29 @@ final class SteppedWatches implements WatchBackend {
     /** Enough turns for all that can be done without time passing, such as a content in many parts. */
     void settle() {
         for (int i = 0; i < 50; i++) {
-            watches.turn();
+            watchHub.runOnce();
         }
     }
 
     void pass(Duration time) {
         for (long until = nanos + time.toNanos(); nanos < until; ) {
-            nanos = Math.min(until, nanos + WatcherRegistry.LOOK_NANOS);
+            nanos = Math.min(until, nanos + WatcherRegistry.CHECK_INTERVAL_NANOS);
             settle();
         }
     }
 
     @Override
-    public Optional<ApiException> refusal() {
+    public Optional<ApiException> rejection() {
         return refusal;
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return leads;
     }
 
     @Override
-    public CompletableFuture<Long> confirm() {
+    public CompletableFuture<Long> awaitReadIndex() {
         roundsAsked++;
         if (confirming) {
             return CompletableFuture.completedFuture(state.header().applied().index());
@@ -212,19 +212,19 @@ final class SteppedWatches implements WatchBackend {
     }
 
     @Override
-    public CompletableFuture<Long> promptLeader() {
-        return confirm();
+    public CompletableFuture<Long> pollCommitIndex() {
+        return awaitReadIndex();
     }
 
     @Override
-    public CompletableFuture<RangeContents> content(KeyRange range, boolean values, int keysMax, long bytesMax) {
+    public CompletableFuture<RangeContents> readRange(KeyRange range, boolean values, int keysMax, long bytesMax) {
         readings++;
         List<KeyChangeEvent> keys = new ArrayList<>();
         state.scan(
                 KeyNamespace.DATA,
                 range,
                 false,
-                (key, value) -> keys.add(KeyChangeEvent.present(key, value.revision(), value.value())));
+                (key, value) -> keys.add(KeyChangeEvent.initial(key, value.revision(), value.value())));
         return CompletableFuture.completedFuture(new RangeContents(revision(), keys, keys.size() <= keysMax));
     }
 }

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** The ring against a plain list of everything that it was ever given. */
 final class WatchBufferTest {
-    private static final int BYTES = WatchBuffer.BYTES_MIN;
+    private static final int BYTES = WatchBuffer.MIN_BYTES;
 
     @Test
-    void shouldTellWhatAListTellsOrThatItHasForgotten() {
+    void shouldMatchListModelOrReportEviction() {
         Campaign.of("history against a list", 3, 100).forEachSeed(seed -> {
             Random random = new Random(seed);
             WatchBuffer history = new WatchBuffer(BYTES, 0);
@@ -30,7 +30,7 @@ final class WatchBufferTest {
                 if (random.nextInt(1500) == 0) {
                     unknownUpTo = history.newest() + 1 + random.nextInt(100);
                     if (random.nextBoolean()) {
-                        history.startOver(unknownUpTo);
+                        history.reset(unknownUpTo);
                     } else {
                         history.append(new AppliedChanges(unknownUpTo, List.of()), unknownUpTo, 0);
                     }
@@ -107,7 +107,7 @@ final class WatchBufferTest {
     }
 
     @Test
-    void shouldTellAReaderThatWasOvertakenWhileItRead() {
+    void shouldReportChangesEvictedDuringRead() {
         WatchBuffer history = new WatchBuffer(BYTES, 0);
         put(history, 1000);
         put(history, 1000);
@@ -146,9 +146,9 @@ final class WatchBufferTest {
 
     private static void put(WatchBuffer history, int valueBytes) {
         long revision = history.newest() + 1;
-        AppliedKeyChange step =
+        AppliedKeyChange appliedKeyChange =
                 new AppliedKeyChange(revision, 0, true, Bytes.utf8("k"), filled(revision, valueBytes), null);
-        history.append(new AppliedChanges(revision - 1, List.of(step)), revision, 0);
+        history.append(new AppliedChanges(revision - 1, List.of(appliedKeyChange)), revision, 0);
     }
 
     private static Bytes filled(long revision, int length) {

@@ -35,7 +35,7 @@ final class WatchHubTest {
     private final SteppedWatches node = new SteppedWatches();
 
     @Test
-    void shouldTellEachWatcherExactlyWhatAScanOfTheLogShows() {
+    void shouldDeliverSameChangesAsLogScan() {
         Campaign.of("watchers against a scan", 10, 1000).forEachSeed(seed -> new Trial(seed).run());
     }
 
@@ -60,7 +60,7 @@ final class WatchHubTest {
             all.forEach(watched -> watched.client().resume());
             node.pass(ofSeconds(16));
             all.forEach(this::judge);
-            assertThat(all).anyMatch(watched -> watched.client().ending != null);
+            assertThat(all).anyMatch(watched -> watched.client().watchTermination != null);
             assertThat(all.stream()
                             .flatMap(watched -> watched.client().got.stream().skip(1)))
                     .anyMatch(WatchResponse::reset);
@@ -83,7 +83,7 @@ final class WatchHubTest {
                 client.resume();
                 client.stalled = random.nextInt(3) == 0;
             } else {
-                node.watches.turn();
+                node.watchHub.runOnce();
             }
         }
 
@@ -134,15 +134,15 @@ final class WatchHubTest {
             long bookmark = watched.after();
             boolean reset = false;
             List<String> pending = new ArrayList<>();
-            for (WatchResponse news : client.got) {
-                if (news.reset()) {
+            for (WatchResponse watchResponse : client.got) {
+                if (watchResponse.reset()) {
                     assertThat(watched.initial()).isTrue();
                     reset = true;
                     pending.clear();
                 }
-                news.changes().forEach(change -> pending.add(words(change)));
-                if (news.bookmark().isPresent()) {
-                    long next = news.bookmark().get();
+                watchResponse.changes().forEach(change -> pending.add(words(change)));
+                if (watchResponse.bookmark().isPresent()) {
+                    long next = watchResponse.bookmark().get();
                     assertThat(next).isGreaterThanOrEqualTo(bookmark);
                     assertThat(amid.contains(next))
                             .as("a bookmark within a command")
@@ -155,10 +155,10 @@ final class WatchHubTest {
                     pending.clear();
                 }
             }
-            if (client.ending == null) {
+            if (client.watchTermination == null) {
                 assertThat(bookmark).isEqualTo(node.revision());
             } else {
-                assertThat(client.ending.code()).isEqualTo(ErrorCode.COMPACTED);
+                assertThat(client.watchTermination.code()).isEqualTo(ErrorCode.COMPACTED);
                 assertThat(watched.initial()).isFalse();
             }
         }
@@ -198,7 +198,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldMissNothingOfABatchThatManyRangesShare() {
+    void shouldDeliverWholeBatchToOverlappingRanges() {
         List<Client> clients = IntStream.range(0, 200)
                 .mapToObj(i -> new KeyRange(Bytes.utf8("a" + i), null))
                 .map(range -> node.open(range, Optional.empty(), false, Optional.empty()))
@@ -218,7 +218,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldKeepAWatcherOfQuietKeysWhileTheHistoryTurnsOver() {
+    void shouldKeepIdleWatcherWhileBufferWrapsAround() {
         Client quiet = node.stream("quiet/");
         for (int i = 0; i < 100; i++) {
             node.put("busy", 30_000);
@@ -229,7 +229,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldBeginOnlyAfterARoundAndWithWhatThatRoundBrought() {
+    void shouldStartAtRevisionConfirmedByReadIndex() {
         node.confirming = false;
         Client client = node.stream("");
         node.put("acknowledged elsewhere before", 1);
@@ -242,7 +242,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldSendABookmarkEveryFifteenSecondsButOnlyAfterARoundThatBeganThen() {
+    void shouldSendBookmarkEveryFifteenSecondsOnlyAfterFreshReadIndex() {
         Client client = node.stream("a");
         node.pass(ofSeconds(14));
         failRoundsFor(ofSeconds(2));
@@ -260,17 +260,17 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldOutlastAnElectionButNotTenSecondsWithoutALeader() {
+    void shouldSurviveElectionButNotTenSecondsWithoutLeader() {
         Client client = node.stream("");
         failRoundsFor(ofSeconds(9));
         node.confirming = true;
         node.pass(ofSeconds(1));
         failRoundsFor(ofSeconds(9));
-        assertThat(client.ending).isNull();
+        assertThat(client.watchTermination).isNull();
 
         failRoundsFor(ofSeconds(2));
 
-        assertThat(client.ending.code()).isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(client.watchTermination.code()).isEqualTo(ErrorCode.NO_LEADER);
     }
 
     private void failRoundsFor(Duration time) {
@@ -282,7 +282,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldShowNothingThatFollowsARevocation() {
+    void shouldDeliverNoChangesAfterRevocation() {
         Client woken = node.stream("a");
         Client idle = node.stream("b");
         woken.allowed = false;
@@ -292,28 +292,31 @@ final class WatchHubTest {
         node.pass(ofMillis(100));
 
         assertThat(woken.keys()).isEmpty();
-        assertThat(List.of(woken, idle)).allMatch(client -> client.ending.code() == ErrorCode.UNAUTHENTICATED);
+        assertThat(List.of(woken, idle))
+                .allMatch(client -> client.watchTermination.code() == ErrorCode.UNAUTHENTICATED);
     }
 
     @Test
-    void shouldSpreadTheEndsOfADrainOverTwoSecondsAndEndAtOnceWhenFenced() {
+    void shouldCloseOverTwoSecondsOnDrainAndImmediatelyWhenFenced() {
         List<Client> clients =
                 IntStream.range(0, 200).mapToObj(i -> node.stream("")).toList();
         node.refusal = Optional.of(new ApiException(ErrorCode.DRAINING, "drained"));
         node.pass(ofSeconds(1));
-        assertThat(clients).filteredOn(client -> client.ending != null).hasSize(100);
+        assertThat(clients)
+                .filteredOn(client -> client.watchTermination != null)
+                .hasSize(100);
         node.pass(ofSeconds(1));
-        assertThat(clients).allMatch(client -> client.ending.code() == ErrorCode.DRAINING);
+        assertThat(clients).allMatch(client -> client.watchTermination.code() == ErrorCode.DRAINING);
 
         node.refusal = Optional.empty();
         clients = IntStream.range(0, 200).mapToObj(i -> node.stream("")).toList();
         node.refusal = Optional.of(new ApiException(ErrorCode.SUPERSEDED, "fenced"));
         node.pass(ofMillis(100));
-        assertThat(clients).allMatch(client -> client.ending.code() == ErrorCode.SUPERSEDED);
+        assertThat(clients).allMatch(client -> client.watchTermination.code() == ErrorCode.SUPERSEDED);
     }
 
     @Test
-    void shouldDisconnectAClientThatTakesNoWriteForTwentySeconds() {
+    void shouldDisconnectClientStalledForTwentySeconds() {
         Client slow = node.stream("");
         Client quick = node.stream("");
         slow.stalled = true;
@@ -329,7 +332,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldBoundWhatStalledClientsHoldAndDropThemSoonWhenOthersNeedIt() {
+    void shouldBoundMemoryOfStalledClientsAndDropThemUnderPressure() {
         List<Client> slow =
                 IntStream.range(0, 100).mapToObj(i -> node.stream("large")).toList();
         Client quick = node.stream("small");
@@ -347,7 +350,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldReadAndEncodeOnceForAllWhoWantTheSame() {
+    void shouldReadAndEncodeOnceForIdenticalWatches() {
         node.put("a", 1);
         List<Client> clients = IntStream.range(0, 100)
                 .mapToObj(i -> node.open(KeyRange.ALL, Optional.empty(), true, Optional.empty()))
@@ -361,7 +364,7 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldGiveALongPollALargeCommandWhole() {
+    void shouldNotSplitLargeCommandForLongPoll() {
         List<Mutation> large = IntStream.range(0, 4)
                 .<Mutation>mapToObj(i -> new Mutation.Put(Bytes.utf8("k" + i), Bytes.wrap(new byte[40_000])))
                 .toList();
@@ -376,27 +379,27 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldAskNothingWhileNobodyWatchesOrThisNodeLeads() {
+    void shouldNotPollCommitIndexWithoutWatchersOrAsLeader() {
         node.leads = false;
         node.stream("").subscription.close();
         node.settle();
-        node.watches.appended(5);
+        node.watchHub.onAppended(5);
         node.pass(ofSeconds(60));
         assertThat(node.roundsAsked).isEqualTo(1);
 
         node.leads = true;
         node.stream("");
-        node.watches.appended(6);
+        node.watchHub.onAppended(6);
         node.pass(ofMillis(50));
         assertThat(node.roundsAsked).isEqualTo(2);
     }
 
     @Test
-    void shouldAskAgainBesideARoundThatHangsButNotWithoutEnd() {
+    void shouldRetryHungReadIndexLimitedNumberOfTimes() {
         node.leads = false;
         node.stream("");
         node.confirming = false;
-        node.watches.appended(1);
+        node.watchHub.onAppended(1);
         node.settle();
         node.pass(ofMillis(1));
         assertThat(node.rounds).hasSize(2);
@@ -406,15 +409,15 @@ final class WatchHubTest {
     }
 
     @Test
-    void shouldAskAtOnceForALoneEntryAndAfterASilenceWhereEntriesFollowEachOther() {
+    void shouldPollImmediatelyForSingleEntryAndDebounceBursts() {
         node.leads = false;
         node.stream("");
-        node.watches.appended(1);
-        node.watches.turn();
+        node.watchHub.onAppended(1);
+        node.watchHub.runOnce();
         assertThat(node.roundsAsked).isEqualTo(2);
 
         for (int index = 2; index < 50; index++) {
-            node.watches.appended(index);
+            node.watchHub.onAppended(index);
             node.put("the entry before", 1);
             node.pass(ofMillis(1));
         }

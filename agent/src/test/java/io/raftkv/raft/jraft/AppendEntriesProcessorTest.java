@@ -34,7 +34,7 @@ final class AppendEntriesProcessorTest {
             });
 
     @Test
-    void shouldAnswerWhatIsForcedAlthoughAnEarlierRequestNeverIsAnswered() {
+    void shouldAcknowledgeSyncedEntriesWhileEarlierRequestIsPending() {
         send(1);
         send(2);
         send(3);
@@ -46,7 +46,7 @@ final class AppendEntriesProcessorTest {
     }
 
     @Test
-    void shouldGoOnAfterAnAnswerOfAConnectionThatBroke() {
+    void shouldContinueAfterLateResponseOnBrokenConnection() {
         send(1);
         send(2);
         // The connection breaks, and the leader sends them again on another one.

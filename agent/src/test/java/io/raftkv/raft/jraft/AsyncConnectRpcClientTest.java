@@ -67,7 +67,7 @@ final class AsyncConnectRpcClientTest {
     }
 
     @Test
-    void shouldLetNobodyWaitForAHostThatSaysNothing() throws Exception {
+    void shouldNotBlockOnUnresponsiveHost() throws Exception {
         Endpoint host = new Endpoint(silent.getInetAddress().getHostAddress(), silent.getLocalPort());
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
@@ -80,7 +80,7 @@ final class AsyncConnectRpcClientTest {
 
         Future<Boolean> other = engine.submit(() -> client.checkConnection(host, true));
         assertThat(other.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
-        assertThatThrownBy(() -> client.invokeSync(host, AsyncConnectRpcClient.greeting(), SILENCE_MILLIS))
+        assertThatThrownBy(() -> client.invokeSync(host, AsyncConnectRpcClient.pingRequest(), SILENCE_MILLIS))
                 .isInstanceOf(RemotingException.class);
         assertThat(failure).as("all that did not wait for the first one").isNotDone();
 
@@ -88,12 +88,12 @@ final class AsyncConnectRpcClientTest {
     }
 
     @Test
-    void shouldSayAtOnceThatAPortRefuses() throws Exception {
+    void shouldFailFastWhenConnectionIsRefused() throws Exception {
         silent.close();
         Endpoint host = new Endpoint(silent.getInetAddress().getHostAddress(), silent.getLocalPort());
 
         Future<Object> greeting =
-                engine.submit(() -> client.invokeSync(host, AsyncConnectRpcClient.greeting(), DAY_MILLIS));
+                engine.submit(() -> client.invokeSync(host, AsyncConnectRpcClient.pingRequest(), DAY_MILLIS));
 
         assertThatThrownBy(() -> greeting.get(Await.DEADLINE.toMillis(), TimeUnit.MILLISECONDS))
                 .isInstanceOf(ExecutionException.class)

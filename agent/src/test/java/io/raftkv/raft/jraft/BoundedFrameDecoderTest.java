@@ -19,7 +19,7 @@ final class BoundedFrameDecoderTest {
     private static final long AROUND_AN_ENTRY_BYTES = 1 << 20;
 
     @Test
-    void shouldTakeTheLargestEntryThatTheConfigurationAllows() throws InvalidConfigException {
+    void shouldAcceptLargestEntryThatConfigurationAllows() throws InvalidConfigException {
         AgentConfig config = config(LARGEST);
         long largest =
                 Math.max(config.limits().maxRequestSizeBytes(), config.wal().batchBytes())

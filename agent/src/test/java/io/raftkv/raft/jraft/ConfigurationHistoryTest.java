@@ -13,34 +13,34 @@ final class ConfigurationHistoryTest {
     private final ConfigurationHistory history = new ConfigurationHistory(voters(1));
 
     @Test
-    void shouldKnowWhatIsInForceAtEveryIndex() {
+    void shouldReturnActiveConfigurationAtEveryIndex() {
         history.add(3, GroupConfiguration.stable(voters(1, 2)));
         history.add(8, GroupConfiguration.stable(voters(1, 2, 3)));
 
-        assertThat(history.at(0)).isEqualTo(voters(1));
-        assertThat(history.at(2)).isEqualTo(voters(1));
-        assertThat(history.at(3)).isEqualTo(voters(1, 2));
-        assertThat(history.at(7)).isEqualTo(voters(1, 2));
-        assertThat(history.at(100)).isEqualTo(voters(1, 2, 3));
-        assertThat(history.indexInForceAt(7)).isEqualTo(3);
+        assertThat(history.membershipAt(0)).isEqualTo(voters(1));
+        assertThat(history.membershipAt(2)).isEqualTo(voters(1));
+        assertThat(history.membershipAt(3)).isEqualTo(voters(1, 2));
+        assertThat(history.membershipAt(7)).isEqualTo(voters(1, 2));
+        assertThat(history.membershipAt(100)).isEqualTo(voters(1, 2, 3));
+        assertThat(history.activeIndexAt(7)).isEqualTo(3);
     }
 
     @Test
-    void shouldForgetAConfigurationThatWasNeverCommitted() {
+    void shouldDropUncommittedConfigurationOnSuffixTruncation() {
         history.add(3, GroupConfiguration.stable(voters(1, 2)));
         history.truncateSuffix(2);
 
-        assertThat(history.at(100)).isEqualTo(voters(1));
+        assertThat(history.membershipAt(100)).isEqualTo(voters(1));
     }
 
     @Test
-    void shouldKeepWhatIsInForceWhenTheLogIsShortened() {
+    void shouldKeepActiveConfigurationOnPrefixTruncation() {
         history.add(3, GroupConfiguration.stable(voters(1, 2)));
         history.add(8, GroupConfiguration.stable(voters(1, 2, 3)));
         history.truncatePrefix(7);
 
-        assertThat(history.at(7)).isEqualTo(voters(1, 2));
-        assertThat(history.at(8)).isEqualTo(voters(1, 2, 3));
+        assertThat(history.membershipAt(7)).isEqualTo(voters(1, 2));
+        assertThat(history.membershipAt(8)).isEqualTo(voters(1, 2, 3));
     }
 
     private static Membership voters(int... nodes) {

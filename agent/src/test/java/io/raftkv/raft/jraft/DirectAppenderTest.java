@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Whoever is told that nothing was written may write again, so only that may be said which is certain. */
 final class DirectAppenderTest {
     @Test
-    void shouldNotSayThatNothingWasWrittenIfTheEngineFailsMeanwhile() {
+    void shouldReportOutcomeUnknownWhenEngineFailsDuringAppend() {
         DirectAppender proposals = new DirectAppender(new NodeImpl()); // not started, so appending fails within it
 
         assertThatThrownBy(() -> proposals.append(ByteBuffer.allocate(1), status -> {}))

@@ -24,7 +24,7 @@ final class ElectionTimerTest {
      * member begins its own election between the two.
      */
     @Test
-    void shouldNotHangWhenAnotherCandidateAsksAtTheSameMoment() throws Exception {
+    void shouldNotDeadlockOnConcurrentVoteRequest() throws Exception {
         TestCluster cluster = new TestCluster(directory);
         TestMember member = cluster.addMember();
         member.electionTimeout(NEVER);

@@ -27,7 +27,7 @@ final class EpochBootstrapTest {
      * snapshot: whoever holds only the snapshot could then win an election, or block every one.
      */
     @Test
-    void shouldLoseNothingThatWasAcknowledgedAfterFoundingFromAnOldTerm() throws Exception {
+    void shouldLoseNoAcknowledgedWriteAfterBootstrapFromOldTerm() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember founder = cluster.addMember();
             founder.found(OLD_TERM - 1);
@@ -72,7 +72,7 @@ final class EpochBootstrapTest {
     }
 
     @Test
-    void shouldReplayALogWhoseMembersAreGoneAndReadThemAsTheFounderAlone() throws Exception {
+    void shouldReplayOldLogWithBootstrapNodeAsOnlyMember() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember old = cluster.awaitLeader();
             for (int i = 0; i < 100; i++) {
@@ -97,7 +97,7 @@ final class EpochBootstrapTest {
     }
 
     @Test
-    void shouldNotHearMembersOfAnEarlierEpoch() throws Exception {
+    void shouldIgnoreMembersOfEarlierEpoch() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember founder = cluster.awaitLeader();
             founder.putNow("key", "old");
@@ -126,7 +126,7 @@ final class EpochBootstrapTest {
     }
 
     @Test
-    void shouldRefuseALogThatDoesNotReachBackToTheSnapshot() throws Exception {
+    void shouldRejectGapBetweenSnapshotAndLog() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             for (int round = 0; round < 3; round++) {

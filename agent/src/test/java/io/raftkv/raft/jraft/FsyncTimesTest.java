@@ -9,19 +9,19 @@ final class FsyncTimesTest {
     private final FsyncTimes times = new FsyncTimes();
 
     @Test
-    void shouldKnowEveryEntryOfAForceAndNoOther() {
-        times.forced(10, 3, 500);
-        assertThat(times.of(9)).isEqualTo(FsyncTimes.UNKNOWN);
-        assertThat(times.of(10)).isEqualTo(500);
-        assertThat(times.of(12)).isEqualTo(500);
-        assertThat(times.of(13)).isEqualTo(FsyncTimes.UNKNOWN);
+    void shouldReportDurationOnlyForEntriesInTheFsync() {
+        times.recordFsync(10, 3, 500);
+        assertThat(times.get(9)).isEqualTo(FsyncTimes.UNKNOWN);
+        assertThat(times.get(10)).isEqualTo(500);
+        assertThat(times.get(12)).isEqualTo(500);
+        assertThat(times.get(13)).isEqualTo(FsyncTimes.UNKNOWN);
     }
 
     @Test
-    void shouldForgetWhatALaterEntryPushedOut() {
-        times.forced(5, 1, 100);
-        times.forced(5 + FsyncTimes.ENTRIES_KEPT, 1, 200);
-        assertThat(times.of(5)).isEqualTo(FsyncTimes.UNKNOWN);
-        assertThat(times.of(5 + FsyncTimes.ENTRIES_KEPT)).isEqualTo(200);
+    void shouldEvictOldEntries() {
+        times.recordFsync(5, 1, 100);
+        times.recordFsync(5 + FsyncTimes.ENTRIES_KEPT, 1, 200);
+        assertThat(times.get(5)).isEqualTo(FsyncTimes.UNKNOWN);
+        assertThat(times.get(5 + FsyncTimes.ENTRIES_KEPT)).isEqualTo(200);
     }
 }

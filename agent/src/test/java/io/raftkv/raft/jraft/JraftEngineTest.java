@@ -16,7 +16,7 @@ final class JraftEngineTest {
     Path directory;
 
     @Test
-    void shouldServeWritesAndReadsAlone() throws Exception {
+    void shouldServeWritesAndReadsOnSingleNode() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
 
@@ -34,7 +34,7 @@ final class JraftEngineTest {
 
     /** The engine's timer for reads wakes up every millisecond, for as long as the process lives. */
     @Test
-    void shouldNotStartTheTimerThatNeverSleeps() throws Exception {
+    void shouldNotStartReadIndexTimeoutTimer() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             only.putNow("a", "1");
@@ -47,7 +47,7 @@ final class JraftEngineTest {
     }
 
     @Test
-    void shouldKeepAcknowledgedWritesOverARestart() throws Exception {
+    void shouldKeepAcknowledgedWritesAcrossRestart() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             for (int i = 0; i < 50; i++) {
@@ -91,7 +91,7 @@ final class JraftEngineTest {
     }
 
     @Test
-    void shouldGoOnWithAnotherLeaderAndTakeTheOldOneBack() throws Exception {
+    void shouldFailOverAndLetOldLeaderRejoin() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember old = cluster.awaitLeader();
             old.putNow("before", "1");

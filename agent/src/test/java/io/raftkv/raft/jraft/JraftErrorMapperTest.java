@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The texts are those of SOFAJRaft 1.4.1: {@code NodeImpl.executeApplyingTasks} and {@code ClosureQueueImpl.clear}. */
 final class JraftErrorMapperTest {
     @Test
-    void shouldCallARefusalBeforeProposingHarmless() {
+    void shouldMapErrorsBeforeProposingToRejection() {
         assertThat(reason(RaftError.EPERM, "Is not leader.")).isEqualTo(ProposalRejectionReason.NOT_LEADER);
         assertThat(reason(RaftError.EBUSY, "Is transferring leadership."))
                 .isEqualTo(ProposalRejectionReason.NOT_LEADER);
@@ -30,7 +30,7 @@ final class JraftErrorMapperTest {
     }
 
     @Test
-    void shouldCallALostLeadershipUnknown() {
+    void shouldMapLostLeadershipToOutcomeUnknown() {
         assertThat(JraftErrorMapper.ofProposal(new Status(RaftError.EPERM, "Leader stepped down")))
                 .isInstanceOf(OutcomeUnknownException.class);
     }
@@ -40,14 +40,14 @@ final class JraftErrorMapperTest {
             value = RaftError.class,
             mode = EnumSource.Mode.EXCLUDE,
             names = {"EPERM", "EBUSY", "ENODESHUTDOWN"})
-    void shouldCallEverythingElseUnknown(RaftError error) {
+    void shouldMapOtherErrorsToOutcomeUnknown(RaftError error) {
         assertThat(JraftErrorMapper.ofProposal(new Status(error, "whatever")))
                 .isInstanceOf(OutcomeUnknownException.class);
     }
 
     /** The second is how the engine says that too few members answered the leader's heartbeats. */
     @Test
-    void shouldNotTakeALateAnswerToAReadForAMissingLeader() {
+    void shouldNotTreatReadTimeoutAsNoLeader() {
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.ETIMEDOUT, "RPC exception")))
                 .isInstanceOf(TimeoutException.class);
         assertThat(JraftErrorMapper.ofRead(
@@ -58,7 +58,7 @@ final class JraftErrorMapperTest {
     }
 
     @Test
-    void shouldWaitWithReadsForALeaderThatIsNewOrHandsOver() {
+    void shouldRetryReadsWhileLeaderIsNewOrTransferring() {
         String fresh = "ReadIndex request rejected because leader has not committed any log entry at its term";
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EAGAIN, fresh))).isInstanceOf(TimeoutException.class);
         assertThat(JraftErrorMapper.ofRead(new Status(RaftError.EBUSY, "Is transferring leadership.")))
@@ -74,7 +74,7 @@ final class JraftErrorMapperTest {
 
     /** The engine has no codes of its own for these: an upgrade that words it otherwise must fail here. */
     @Test
-    void shouldKnowTheWordsOfThisVersionOfTheEngine() throws IOException {
+    void shouldMatchErrorMessagesOfCurrentEngineVersion() throws IOException {
         assertThat(constants("closure/ClosureQueueImpl")).contains("Leader stepped down");
         assertThat(constants("core/NodeImpl")).contains("Is transferring leadership.");
     }

@@ -50,11 +50,11 @@ final class JraftFilesTest {
         assertThat(table.getMeta().getPeersList()).containsExactly("node1:7000");
         assertThat(table.getMeta().getLearnersList()).containsExactly("node2:7000");
         assertThat(table.getMeta().getOldPeersList()).isEmpty();
-        assertThat(files.placed()).contains(table.getMeta());
+        assertThat(files.placedSnapshot()).contains(table.getMeta());
     }
 
     @Test
-    void shouldShipTheManifestAsTheGroupKnowsItAndLeaveThePublishedOneAlone() throws Exception {
+    void shouldWriteGroupManifestWithoutModifyingPublishedManifest() throws Exception {
         files.placeSnapshot(published, manifest(7));
 
         assertThat(ManifestFile.read(new LocalDisk(), raft.resolve("snapshot/snapshot_7")))
@@ -65,7 +65,7 @@ final class JraftFilesTest {
     }
 
     @Test
-    void shouldReplaceWhateverTheEngineHad() throws Exception {
+    void shouldReplaceExistingEngineSnapshots() throws Exception {
         Files.createDirectories(raft.resolve("snapshot/snapshot_5"));
         Files.createDirectories(raft.resolve("snapshot/snapshot_foreign"));
         Files.createDirectories(raft.resolve("snapshot/temp"));
@@ -74,9 +74,9 @@ final class JraftFilesTest {
         assertThat(raft.resolve("snapshot")).isDirectoryContaining("glob:**snapshot_7");
         assertThat(Files.list(raft.resolve("snapshot"))).hasSize(1);
 
-        files.placeNoSnapshot();
+        files.clearSnapshot();
         assertThat(raft.resolve("snapshot")).isEmptyDirectory();
-        assertThat(files.placed()).isEmpty();
+        assertThat(files.placedSnapshot()).isEmpty();
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class JraftOptionsFactoryTest {
     /** Without a limit, the entries that a member receives while it catches up can fill its heap. */
     @Test
-    void shouldBoundTheEntriesThatWaitToBeApplied() {
+    void shouldBoundMemoryOfUnappliedEntries() {
         RaftOptions options = new RaftOptions();
         JraftOptionsFactory.tune(options, 1000);
         assertThat(options.getMaxLogsInMemoryBytes())
@@ -20,8 +20,8 @@ final class JraftOptionsFactoryTest {
     /** The engine itself counts only the messages that a member has not answered, whatever their size. */
     @ParameterizedTest
     @CsvSource({"1, 256", "1, 1024", "64, 1024", "64, 4096"})
-    void shouldNotLetOneMemberTakeTheHeapOfTheLeader(long entryMebibytes, long heapMebibytes) {
-        int messages = JraftOptionsFactory.unansweredMessages(entryMebibytes << 20, heapMebibytes << 20);
+    void shouldNotLetOneFollowerExhaustLeaderHeap(long entryMebibytes, long heapMebibytes) {
+        int messages = JraftOptionsFactory.maxInFlightMessages(entryMebibytes << 20, heapMebibytes << 20);
 
         assertThat(messages).isPositive();
         assertThat(messages * entryMebibytes).isLessThan(heapMebibytes / 4);

@@ -19,13 +19,14 @@ class LeaderFailureDetectorTest {
 
     /** A member may find out a step later than another, and a vote may take another step. */
     @Test
-    void shouldKeepTheTriesOfDifferentMembersTwoStepsApart() {
+    void shouldStaggerElectionAttemptsByTwoSteps() {
         for (int members = 2; members <= 6; members++) {
             TreeMap<Long, Integer> tries = new TreeMap<>();
             for (int place = 0; place < members; place++) {
-                CampaignSchedule turns = new CampaignSchedule(place, members, 100, 0);
+                CampaignSchedule campaignSchedule = new CampaignSchedule(place, members, 100, 0);
                 for (int attempt = 0; attempt < 12; attempt++) {
-                    assertThat(tries.put(turns.dueMillis(attempt), place)).isNull();
+                    assertThat(tries.put(campaignSchedule.dueMillis(attempt), place))
+                            .isNull();
                 }
             }
 

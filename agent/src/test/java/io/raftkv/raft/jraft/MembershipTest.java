@@ -27,7 +27,7 @@ final class MembershipTest {
     Path directory;
 
     @Test
-    void shouldFeedANonvoterThatCountsForNothing() throws Exception {
+    void shouldReplicateToNonvoterWithoutCountingItTowardQuorum() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember nonvoter = cluster.addMember();
@@ -54,7 +54,7 @@ final class MembershipTest {
 
     /** As on a busy machine, where the leader's thread loses its processor between asking and listening. */
     @Test
-    void shouldGiveAVoteWhileNobodyWritesToAMemberThatAnswersBeforeTheLeaderListens() throws Exception {
+    void shouldPromoteOnIdleClusterWhenResponsePrecedesCatchUpListener() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
@@ -95,7 +95,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldPromoteANonvoterAndAcceptEveryCallTwice() throws Exception {
+    void shouldPromoteNonvoterAndTreatChangesAsIdempotent() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember joiner = cluster.addMember();
@@ -203,7 +203,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldHandLeadershipToTheNamedMember() throws Exception {
+    void shouldTransferLeadershipToNamedMember() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember heir = cluster.follower();

@@ -14,7 +14,7 @@ final class PeerTrafficRecorderTest {
     Path directory;
 
     @Test
-    void shouldCountWhatALeaderAsksAMemberAndWhatIsNotAnswered() throws Exception {
+    void shouldCountRequestsAndFailuresPerMember() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();

@@ -34,7 +34,7 @@ final class ProtocolDetectorTest {
 
     private static CertificateReloader files;
 
-    private final PendingHandshakes strangers = new PendingHandshakes();
+    private final PendingHandshakes pendingHandshakes = new PendingHandshakes();
     private final RejectionLog refusals = new RejectionLog("refused");
 
     @BeforeAll
@@ -43,11 +43,11 @@ final class ProtocolDetectorTest {
         Path own = TestAuthority.put(
                 directory.resolve("node.pem"), authority.member().pem());
         Path ca = TestAuthority.put(directory.resolve("ca.pem"), authority.pem());
-        files = new CertificateReloader(PortTlsFiles.ofMembers(own, own, ca, Optional.empty()));
+        files = new CertificateReloader(PortTlsFiles.ofRaft(own, own, ca, Optional.empty()));
     }
 
     @Test
-    void shouldPassOnPlainRequestsWhereverTheyAreCut() {
+    void shouldForwardPlaintextRequestsSplitAtAnyOffset() {
         for (int cut = 1; cut < REQUEST.length; cut++) {
             for (EmbeddedChannel accepted :
                     List.of(accepted(null), accepted(PlaintextMode.ACCEPTED), accepted(PlaintextMode.USED))) {
@@ -61,7 +61,7 @@ final class ProtocolDetectorTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeTlsThatComesByteByByteOrAtOnce(PlaintextMode plain) {
+    void shouldAcceptTlsRegardlessOfFragmentation(PlaintextMode plain) {
         for (int piece : new int[] {1, Integer.MAX_VALUE}) {
             EmbeddedChannel accepted = accepted(plain);
 
@@ -72,7 +72,7 @@ final class ProtocolDetectorTest {
     }
 
     @Test
-    void shouldCloseWhatThePortDoesNotTakeAndPassNothingOn() {
+    void shouldCloseUnsupportedProtocolsWithoutForwardingData() {
         for (PlaintextMode plain : Arrays.asList(null, PlaintextMode.REFUSED, PlaintextMode.ACCEPTED)) {
             for (int first = 0; first < 256; first++) {
                 boolean plainTaken = (first == 1 || first == 2) && plain != PlaintextMode.REFUSED;
@@ -109,7 +109,7 @@ final class ProtocolDetectorTest {
     }
 
     @Test
-    void shouldDropTheOldestStrangerAndNeverAMember() {
+    void shouldEvictOldestPendingHandshakeButNeverMember() {
         EmbeddedChannel member = accepted(PlaintextMode.REFUSED);
         callByTls(member, Integer.MAX_VALUE);
         List<EmbeddedChannel> idle = Stream.generate(() -> accepted(PlaintextMode.REFUSED))
@@ -131,7 +131,7 @@ final class ProtocolDetectorTest {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         Optional<PeerTls> tls = Optional.ofNullable(plain).map(taken -> new PeerTls(files, taken));
-        channel.pipeline().addLast(new ProtocolDetector(tls, strangers, refusals));
+        channel.pipeline().addLast(new ProtocolDetector(tls, pendingHandshakes, refusals));
         return channel;
     }
 

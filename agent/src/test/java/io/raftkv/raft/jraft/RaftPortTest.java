@@ -58,7 +58,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void shouldCloseOnAFrameThatIsLargerThanAnyOfOurs() throws Exception {
+    void shouldCloseOnOversizedFrame() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             for (int length : new int[] {1 << 30, Integer.MAX_VALUE, -1, BoundedFrameDecoder.FRAME_BYTES_MAX}) {
@@ -89,7 +89,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void shouldNotLetAStrangerChangeTheMembership() throws Exception {
+    void shouldNotLetUnauthenticatedClientChangeMembership() throws Exception {
         try (TestCluster cluster = TestCluster.of(2, directory)) {
             TestMember leader = cluster.awaitLeader();
             RpcClient stranger = new RpcClient();
@@ -122,7 +122,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void shouldSayThatThePortIsTaken() throws Exception {
+    void shouldReportPortInUse() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             TestMember member = cluster.addMember();
             try (ServerSocket other = new ServerSocket()) {
@@ -136,7 +136,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void shouldReplicateOverMutualTlsAndTurnAwayWhoHasNoCertificate() throws Exception {
+    void shouldReplicateOverMutualTlsAndRejectClientsWithoutCertificate() throws Exception {
         Path authority = authority("authority");
         CertificateReloader tls = new CertificateReloader(certificate("node", authority));
         try (TestCluster cluster = new TestCluster(directory)) {
@@ -160,20 +160,18 @@ final class RaftPortTest {
     }
 
     @Test
-    void shouldRefuseCertificatesThatDoNotFit() throws Exception {
+    void shouldRejectMismatchedCertificateFiles() throws Exception {
         PortTlsFiles right = certificate("node", authority("authority"));
         PortTlsFiles other = certificate("other", authority("another"));
 
         assertRefused(
-                PortTlsFiles.ofMembers(
-                        right.certificate(), other.key(), right.ca().get(), Optional.empty()),
+                PortTlsFiles.ofRaft(right.certificate(), other.key(), right.ca().get(), Optional.empty()),
                 "does not belong to");
         assertRefused(
-                PortTlsFiles.ofMembers(
-                        right.certificate(), right.key(), other.ca().get(), Optional.empty()),
+                PortTlsFiles.ofRaft(right.certificate(), right.key(), other.ca().get(), Optional.empty()),
                 "is not signed by");
         assertRefused(
-                PortTlsFiles.ofMembers(
+                PortTlsFiles.ofRaft(
                         right.certificate(), right.certificate(), right.ca().get(), Optional.empty()),
                 "PKCS #8");
     }
@@ -297,7 +295,7 @@ final class RaftPortTest {
                 "-CAcreateserial",
                 "-out",
                 name + ".pem");
-        return PortTlsFiles.ofMembers(
+        return PortTlsFiles.ofRaft(
                 directory.resolve(name + ".pem"), directory.resolve(name + ".key"), authority, Optional.empty());
     }
 

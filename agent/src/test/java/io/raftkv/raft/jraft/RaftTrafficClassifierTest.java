@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftTrafficClassifierTest {
     @Test
-    void shouldRecogniseWhatTheEngineSendsFirst() throws Exception {
+    void shouldRecognizeFirstBytesOfEngineRequest() throws Exception {
         CliClientServiceImpl engineClient = new CliClientServiceImpl();
         CliOptions options = new CliOptions();
         options.setRpcConnectTimeoutMs(2000);
@@ -25,7 +25,7 @@ class RaftTrafficClassifierTest {
                     () -> engineClient.connect(new Endpoint("127.0.0.1", server.getLocalPort())));
             try (Socket connection = server.accept()) {
                 connection.setSoTimeout(30_000);
-                byte[] buffer = new byte[RaftTrafficClassifier.TELLING_BYTES];
+                byte[] buffer = new byte[RaftTrafficClassifier.PREFIX_BYTES];
                 int length = connection.getInputStream().read(buffer);
                 byte[] beginning = Arrays.copyOf(buffer, length);
                 assertThat(RaftTrafficClassifier.isRequest(beginning, false)).isTrue();
@@ -38,7 +38,7 @@ class RaftTrafficClassifierTest {
     }
 
     @Test
-    void shouldTakeNothingElseForARequest() {
+    void shouldNotTreatOtherTrafficAsRaftRequest() {
         for (String other : new String[] {"", "G", "GET / HTTP/1.1\r\n\r\n", "\u0002\u0001 nothing of ours"}) {
             byte[] bytes = other.getBytes(StandardCharsets.ISO_8859_1);
             assertThat(RaftTrafficClassifier.isRequest(bytes, false)).isFalse();

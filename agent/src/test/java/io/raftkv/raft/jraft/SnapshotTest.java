@@ -33,7 +33,7 @@ final class SnapshotTest {
     Path directory;
 
     @Test
-    void shouldPublishWhatIsAppliedWithTheMembersInForce() throws Exception {
+    void shouldPublishAppliedStateWithActiveMembership() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             leader.putNow("key", "value");
@@ -55,7 +55,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldTellALeaderThatItHasAllOfASnapshotThatItHasPassed() throws Exception {
+    void shouldAcknowledgeInstallOfAlreadyAppliedSnapshot() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();
@@ -87,7 +87,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldAnswerWithTheNewestSnapshotWhenNothingWasApplied() throws Exception {
+    void shouldReturnNewestSnapshotWhenNothingWasAppliedSince() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             only.putNow("key", "value");
@@ -99,7 +99,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldShareSnapshotsAmongCallersThatCameTogether() throws Exception {
+    void shouldCoalesceConcurrentSnapshotRequests() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             only.putNow("key", "value");
@@ -117,7 +117,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldShortenTheLogBehindSnapshotsAndRestartFromThem() throws Exception {
+    void shouldCompactLogAfterSnapshotsAndRestartFromThem() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             writeAndSnapshot(only, 3);
@@ -133,7 +133,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldInstallASnapshotOnAMemberWhoseEntriesAreGone() throws Exception {
+    void shouldInstallSnapshotWhenNeededEntriesAreCompacted() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             writeAndSnapshot(leader, 3);
@@ -163,7 +163,7 @@ final class SnapshotTest {
 
     /** Under load, a member that begins again with every backup would never get in. */
     @Test
-    void shouldLeaveAMemberItsSnapshotWhenAnotherIsAskedFor() throws Exception {
+    void shouldNotRestartTransferWhenAnotherSnapshotIsRequested() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             writeAndSnapshot(leader, 3);
@@ -174,7 +174,7 @@ final class SnapshotTest {
                 for (int i = 0; i < 40; i++) {
                     leader.putNow("meanwhile" + i, FILLER);
                 }
-                asked.compareAndSet(null, Await.result(leader.engine().snapshotBesideTransfers()));
+                asked.compareAndSet(null, Await.result(leader.engine().snapshotPreservingTransfers()));
             });
             joiner.join(1);
 
@@ -189,7 +189,7 @@ final class SnapshotTest {
 
     /** A disk that runs full during the transfer. */
     @Test
-    void shouldLeaveAMemberItsSnapshotWhenTheLogIsShortened() throws Exception {
+    void shouldNotRestartTransferWhenLogIsCompacted() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember leader = cluster.awaitLeader();
             writeAndSnapshot(leader, 3);
@@ -198,7 +198,7 @@ final class SnapshotTest {
             TestMember joiner = cluster.addMember();
             joiner.whenStateReplaced(() -> {
                 leader.putNow("meanwhile", FILLER);
-                leader.engine().shortenLog();
+                leader.engine().compactLog();
                 Await.until("the log is shorter", () -> leader.firstLogIndex() > firstBefore);
             });
             joiner.join(1);
@@ -213,7 +213,7 @@ final class SnapshotTest {
     }
 
     @Test
-    void shouldSnapshotWhileWritesGoOn() throws Exception {
+    void shouldSnapshotDuringWrites() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember only = cluster.awaitLeader();
             List<CompletableFuture<?>> writes = new ArrayList<>();
@@ -235,14 +235,14 @@ final class SnapshotTest {
 
     /** A leader that has missed a follower's acknowledgments resends entries, here from the first one. */
     @Test
-    void shouldAcceptEntriesAgainThatTheFollowerHasCompacted() throws Exception {
+    void shouldAcceptResentEntriesThatFollowerHasCompacted() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, directory)) {
             TestMember leader = cluster.awaitLeader();
             TestMember follower = cluster.follower();
             leader.putNow("compacted", "1");
             assertThat(follower.read("compacted")).isEqualTo("1");
             Await.result(follower.engine().snapshot());
-            follower.engine().shortenLog();
+            follower.engine().compactLog();
             Node node = EngineInternals.field(leader.engine(), "node", Node.class);
             ThreadId replicator = EngineInternals.field(node, "replicatorGroup", ReplicatorGroup.class)
                     .getReplicator(PeerConverter.toEngine(follower.address()));

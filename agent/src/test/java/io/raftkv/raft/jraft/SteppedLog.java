@@ -24,7 +24,7 @@ public final class SteppedLog {
         wal = prepared.wal().wal();
         storage = new JraftLogStorage(
                 prepared.wal(),
-                prepared.identity().foundingIndex(),
+                prepared.identity().bootstrapIndex(),
                 prepared.self(),
                 compaction,
                 newestSnapshotIndex,

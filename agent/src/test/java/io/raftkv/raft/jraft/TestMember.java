@@ -161,7 +161,7 @@ final class TestMember implements EngineListener {
                             newest.get().directory(), manifest.epoch() == epoch ? manifest : founded(manifest, epoch));
             state = DisposableState.of(disk, stateDirectory, rocks, SnapshotPublisher.source(newest.get()));
         } else {
-            files().placeNoSnapshot();
+            files().clearSnapshot();
             state = DisposableState.empty(disk, stateDirectory, rocks);
         }
         leadingTerm = -1;
@@ -252,8 +252,8 @@ final class TestMember implements EngineListener {
     }
 
     long putNow(String key, String value) {
-        ProposalResult applied = Await.result(put(key, value));
-        return ((CommandResult.Written) applied.results().get(0)).revision();
+        ProposalResult proposalResult = Await.result(put(key, value));
+        return ((CommandResult.Written) proposalResult.results().get(0)).revision();
     }
 
     /** What this member's state holds now, or {@code null}. */

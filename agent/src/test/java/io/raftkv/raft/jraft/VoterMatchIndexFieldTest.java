@@ -21,25 +21,26 @@ final class VoterMatchIndexFieldTest {
             .build();
 
     @Test
-    void shouldArriveAtTheVoter() throws InvalidProtocolBufferException {
-        byte[] sent = VoterMatchIndexField.with(12, REQUEST).toByteArray();
+    void shouldRoundTripMatchIndexInVoteRequest() throws InvalidProtocolBufferException {
+        byte[] sent = VoterMatchIndexField.withMatchIndex(12, REQUEST).toByteArray();
 
-        assertThat(VoterMatchIndexField.toldIn(RequestVoteRequest.parseFrom(sent)))
+        assertThat(VoterMatchIndexField.read(RequestVoteRequest.parseFrom(sent)))
                 .isEqualTo(12);
-        assertThat(VoterMatchIndexField.toldIn(REQUEST)).isZero();
+        assertThat(VoterMatchIndexField.read(REQUEST)).isZero();
     }
 
     @Test
-    void shouldCostTheVoteOfAMemberWhoseLogIsShorterThanItWas() {
+    void shouldWithholdVoteWhenVoterHasLostLogEntries() {
         VoteRequestProcessor voter = new VoteRequestProcessor(Runnable::run, () -> new LogId(11, 3), new AtomicLong());
 
-        RequestVoteResponse answer =
-                (RequestVoteResponse) voter.processRequest0(null, VoterMatchIndexField.with(12, REQUEST), null);
+        RequestVoteResponse answer = (RequestVoteResponse)
+                voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, REQUEST), null);
 
         assertThat(answer.getGranted()).isFalse();
         assertThat(answer.getTerm()).isEqualTo(4);
         RequestVoteRequest before = REQUEST.toBuilder().setPreVote(true).build();
-        assertThat(((RequestVoteResponse) voter.processRequest0(null, VoterMatchIndexField.with(12, before), null))
+        assertThat(((RequestVoteResponse)
+                                voter.processRequest0(null, VoterMatchIndexField.withMatchIndex(12, before), null))
                         .getTerm())
                 .as("the candidate's own term")
                 .isEqualTo(3);

@@ -26,7 +26,7 @@ final class WatchdogTest {
     private final List<Throwable> fatal = new ArrayList<>();
 
     @Test
-    void shouldNameThreadsThatWaitForEachOther() throws Exception {
+    void shouldReportDeadlockedThreads() throws Exception {
         Lock one = new ReentrantLock();
         Lock other = new ReentrantLock();
         CyclicBarrier both = new CyclicBarrier(2);
@@ -37,9 +37,9 @@ final class WatchdogTest {
             Await.until("both wait for the other's lock", () -> threads.findDeadlockedThreads() != null);
             Watchdog watch = new Watchdog(List.of(), () -> 0, () -> false, fatal::add);
 
-            watch.look();
+            watch.check();
             assertThat(fatal).as("they may find a way out").isEmpty();
-            watch.look();
+            watch.check();
 
             assertThat(fatal).singleElement().isInstanceOf(EngineHangsException.class);
             assertThat(fatal.get(0)).hasMessageContaining("first waits for second");
@@ -52,8 +52,8 @@ final class WatchdogTest {
         }
         fatal.clear();
         Watchdog later = new Watchdog(List.of(), () -> 0, () -> false, fatal::add);
-        later.look();
-        later.look();
+        later.check();
+        later.check();
         assertThat(fatal).isEmpty();
     }
 
@@ -62,8 +62,8 @@ final class WatchdogTest {
         LivenessProbe missing = new LivenessProbe("no response", "none", task -> {}, () -> {});
         Watchdog watch = new Watchdog(List.of(missing), () -> 0, () -> true, fatal::add);
 
-        for (int i = 0; i < 2 * Watchdog.SILENT_LOOKS_MAX; i++) {
-            watch.look();
+        for (int i = 0; i < 2 * Watchdog.MISSED_CHECKS_MAX; i++) {
+            watch.check();
         }
 
         assertThat(fatal).isEmpty();
@@ -88,7 +88,7 @@ final class WatchdogTest {
     }
 
     @Test
-    void shouldEndANodeWhoseLockIsNeverFreeAndGoOnAnsweringUntilThen() throws Exception {
+    void shouldExitWhenLockIsNeverReleasedAndKeepRespondingUntilThen() throws Exception {
         try (TestCluster cluster = TestCluster.of(1, directory)) {
             TestMember member = cluster.awaitLeader();
             member.putNow("key", "value");
@@ -97,12 +97,12 @@ final class WatchdogTest {
             long commit = engine.status().commitIndex();
             Lock lock = EngineInternals.field(
                     EngineInternals.field(engine, "node", NodeImpl.class), "writeLock", Lock.class);
-            Watchdog watch = new Watchdog(engine.signsOfLife(), () -> 0, () -> false, fatal::add);
+            Watchdog watch = new Watchdog(engine.livenessProbes(), () -> 0, () -> false, fatal::add);
 
             lock.lock();
             try {
                 Thread client = new Thread(() -> {
-                    assertThat(engine.leads()).isTrue();
+                    assertThat(engine.isLeader()).isTrue();
                     assertThat(engine.status().commitIndex()).isGreaterThanOrEqualTo(commit);
                 });
                 client.start();
@@ -111,11 +111,11 @@ final class WatchdogTest {
                         .as("a client waits with the engine")
                         .isFalse();
 
-                for (int look = 0; look <= Watchdog.SILENT_LOOKS_MAX; look++) {
-                    watch.look();
+                for (int look = 0; look <= Watchdog.MISSED_CHECKS_MAX; look++) {
+                    watch.check();
                 }
                 assertThat(fatal).isEmpty();
-                watch.look();
+                watch.check();
                 assertThat(fatal).singleElement().isInstanceOf(EngineHangsException.class);
                 assertThat(fatal.get(0))
                         .hasMessageContaining(
@@ -128,22 +128,22 @@ final class WatchdogTest {
 
     /** Each answer comes just in time; then none does, while the node applies a long log. */
     @Test
-    void shouldNotTakeASlowEngineForOneThatHangs() {
+    void shouldNotTreatSlowEngineAsHung() {
         List<Runnable> waiting = new ArrayList<>();
         LivenessProbe slow = new LivenessProbe("nothing happens", "nobody", waiting::add, () -> {});
         AtomicLong applied = new AtomicLong();
         Watchdog watch = new Watchdog(List.of(slow), applied::get, () -> false, fatal::add);
 
         for (int answers = 0; answers < 3; answers++) {
-            for (int look = 0; look <= Watchdog.SILENT_LOOKS_MAX; look++) {
-                watch.look();
+            for (int look = 0; look <= Watchdog.MISSED_CHECKS_MAX; look++) {
+                watch.check();
             }
             assertThat(waiting).hasSize(1);
             waiting.remove(0).run();
         }
-        for (int look = 0; look < 2 * Watchdog.SILENT_LOOKS_MAX; look++) {
+        for (int look = 0; look < 2 * Watchdog.MISSED_CHECKS_MAX; look++) {
             applied.incrementAndGet();
-            watch.look();
+            watch.check();
         }
         assertThat(fatal).isEmpty();
     }

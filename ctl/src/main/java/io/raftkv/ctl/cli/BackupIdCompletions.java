@@ -23,7 +23,7 @@ public final class BackupIdCompletions implements Iterable<String> {
                 Optional<Path> directory = location.address().directory();
                 if (directory.isPresent()) { // a TAB key does not wait for a network
                     Repository local = Repository.open(DirectoryStorage.of(directory.get()));
-                    local.catalogue().entries().forEach(entry -> ids.add(entry.id()));
+                    local.catalog().entries().forEach(entry -> ids.add(entry.id()));
                 }
             }
         } catch (IOException | CtlException e) {

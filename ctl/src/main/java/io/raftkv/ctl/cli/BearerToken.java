@@ -33,36 +33,37 @@ public final class BearerToken {
     }
 
     /** @return empty if the text does not hold one token */
-    static Optional<String> in(String text) {
-        String token = bare(SCHEME.matcher(bare(text)).replaceFirst(""));
-        boolean isVisible = token.chars().allMatch(each -> each > ' ' && each < 127);
-        boolean isOpen = token.matches("[\"'].*|.*[\"']");
-        return token.isEmpty() || !isVisible || isOpen ? Optional.empty() : Optional.of(token);
+    static Optional<String> parse(String text) {
+        String token = unquote(SCHEME.matcher(unquote(text)).replaceFirst(""));
+        boolean isPrintable = token.chars().allMatch(each -> each > ' ' && each < 127);
+        boolean hasUnmatchedQuote = token.matches("[\"'].*|.*[\"']");
+        return token.isEmpty() || !isPrintable || hasUnmatchedQuote ? Optional.empty() : Optional.of(token);
     }
 
     /**
-     * @param place where the text is from, for the message
+     * @param source where the text is from, for the message
      * @throws CtlException if it is no token, or one that has lost or gained something
      */
-    public static String in(String text, String place) {
-        if (ASSIGNMENT.matcher(bare(text)).find()) {
+    public static String parse(String text, String source) {
+        if (ASSIGNMENT.matcher(unquote(text)).find()) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    place + " contains a variable assignment (NAME=VALUE) instead of a token",
+                    source + " contains a variable assignment (NAME=VALUE) instead of a token",
                     "keep only the part after the equals sign");
         }
-        String token = in(text).orElseThrow(() -> new CtlException(
-                ExitCode.ACCESS_DENIED,
-                place + " does not contain a token; expected one line of printable characters"));
-        if (TokenSecret.looksLikeOne(token) && !TokenSecret.isWhole(token)) {
+        String token = parse(text)
+                .orElseThrow(() -> new CtlException(
+                        ExitCode.ACCESS_DENIED,
+                        source + " does not contain a token; expected one line of printable characters"));
+        if (TokenSecret.hasTokenPrefix(token) && !TokenSecret.hasValidChecksum(token)) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
-                    place + " does not contain a complete token; it may have been truncated when it was copied");
+                    source + " does not contain a complete token; it may have been truncated when it was copied");
         }
         return token;
     }
 
-    private static String bare(String text) {
-        return ValueParsers.bare(text).strip();
+    private static String unquote(String text) {
+        return ValueParsers.unquote(text).strip();
     }
 }

@@ -28,14 +28,15 @@ public final class ChildCommand {
     /** As much as Linux reads of it. */
     private static final int FIRST_LINE_BYTES_MAX = 256;
 
-    private final List<String> words;
+    private final List<String> commandLine;
     private final Map<String, String> variables;
     private final CallerState caller = CallerState.ofThisProcess();
     private final Optional<EnvWrapper> env = EnvWrapper.find();
 
-    public ChildCommand(List<String> words, Invocation invocation) {
-        this.words = List.copyOf(words);
-        this.variables = invocation.givenOptions().variablesForChildren(invocation.context(), invocation.environment());
+    public ChildCommand(List<String> commandLine, Invocation invocation) {
+        this.commandLine = List.copyOf(commandLine);
+        this.variables =
+                invocation.globalOptions().variablesForChildren(invocation.context(), invocation.environment());
     }
 
     /**
@@ -44,23 +45,23 @@ public final class ChildCommand {
      * @param parsed the last parameters of {@code spec}
      * @return empty if they are none, or not exactly what follows the delimiter
      */
-    public static Optional<List<String>> behindDelimiter(CommandSpec spec, List<String> parsed) {
+    public static Optional<List<String>> afterDelimiter(CommandSpec spec, List<String> parsed) {
         List<String> program = parsed.indexOf(DELIMITER) == 0 ? parsed.subList(1, parsed.size()) : parsed;
         List<String> typed = spec.root().commandLine().getParseResult().originalArgs();
-        boolean behind = !program.isEmpty()
+        boolean followsDelimiter = !program.isEmpty()
                 && typed.get(typed.size() - program.size() - 1).equals(DELIMITER);
-        return behind ? Optional.of(program) : Optional.empty();
+        return followsDelimiter ? Optional.of(program) : Optional.empty();
     }
 
     /** The arguments that may be options of raftkvctl itself. */
-    public static List<String> before(List<String> arguments) {
+    public static List<String> beforeDelimiter(List<String> arguments) {
         int delimiter = arguments.indexOf(DELIMITER);
         return delimiter < 0 ? arguments : arguments.subList(0, delimiter);
     }
 
     /** Of the program, as it was given. */
     public String name() {
-        return words.get(0);
+        return commandLine.get(0);
     }
 
     /**
@@ -86,11 +87,11 @@ public final class ChildCommand {
         List<String> line = new ArrayList<>(wrapper);
         env.ifPresent(found -> line.addAll(found.wrap(program, caller, environment)));
         line.add(program.toString());
-        line.addAll(words.subList(1, words.size()));
+        line.addAll(commandLine.subList(1, commandLine.size()));
         try {
             return builder.command(line).start();
         } catch (IOException e) {
-            throw refusal(e);
+            throw startFailure(e);
         }
     }
 
@@ -100,19 +101,19 @@ public final class ChildCommand {
      * @throws CtlException if there is none
      */
     public Path program() {
-        List<Path> places = name().contains("/") ? List.of(Path.of(name())) : places(name(), searchPath());
-        Path program = executable(places).orElseThrow(() -> {
-            boolean exists = !name().isEmpty() && places.stream().anyMatch(Files::exists);
+        List<Path> candidates = name().contains("/") ? List.of(Path.of(name())) : candidates(name(), searchPath());
+        Path program = executable(candidates).orElseThrow(() -> {
+            boolean exists = !name().isEmpty() && candidates.stream().anyMatch(Files::exists);
             IOException problem = new IOException(exists ? "Permission denied" : "No such file or directory");
             if (exists) {
-                return refusal(problem, "make sure that it is an executable file: chmod +x");
+                return startFailure(problem, "make sure that it is an executable file: chmod +x");
             }
             return name().contains("/") || name().contains(" ")
-                    ? refusal(problem)
-                    : refusal(problem, "specify the full path; PATH is " + searchPath());
+                    ? startFailure(problem)
+                    : startFailure(problem, "specify the full path; PATH is " + searchPath());
         });
         if (isScriptWithCrLf(program)) {
-            throw refusal(
+            throw startFailure(
                     new IOException("its first line ends with CR LF, as on Windows"),
                     "remove the carriage returns: sed -i 's/\\r$//' FILE");
         }
@@ -125,7 +126,7 @@ public final class ChildCommand {
             return FIRST_LINE_WITH_CR
                     .matcher(new String(in.readNBytes(FIRST_LINE_BYTES_MAX), StandardCharsets.ISO_8859_1))
                     .lookingAt();
-        } catch (IOException mayOnlyBeExecuted) {
+        } catch (IOException unreadable) {
             return false;
         }
     }
@@ -137,34 +138,34 @@ public final class ChildCommand {
 
     /** A program in one of these directories, which are written as in {@code PATH}. */
     public static Optional<Path> find(String name, String directories) {
-        return executable(places(name, directories));
+        return executable(candidates(name, directories));
     }
 
-    private static List<Path> places(String name, String directories) {
+    private static List<Path> candidates(String name, String directories) {
         return Stream.of(directories.split(":", -1))
                 .map(directory -> Path.of(directory, name))
                 .toList();
     }
 
-    private static Optional<Path> executable(List<Path> places) {
-        return places.stream()
-                .filter(place -> Files.isRegularFile(place) && Files.isExecutable(place))
+    private static Optional<Path> executable(List<Path> candidates) {
+        return candidates.stream()
+                .filter(candidate -> Files.isRegularFile(candidate) && Files.isExecutable(candidate))
                 .map(Path::toAbsolutePath)
                 .findFirst();
     }
 
     /** Why it did not start, in one line. */
-    private String cannotStart(IOException problem) {
+    private String startFailureMessage(IOException problem) {
         Throwable cause = problem.getCause() == null ? problem : problem.getCause();
         return "cannot run " + name() + ": "
                 + SYSTEM_ERROR.matcher(String.valueOf(cause.getMessage())).replaceFirst("$1");
     }
 
-    private CtlException refusal(IOException problem) {
-        return refusal(problem, "the command is not run in a shell; to use a shell: -- sh -c 'COMMAND'");
+    private CtlException startFailure(IOException problem) {
+        return startFailure(problem, "the command is not run in a shell; to use a shell: -- sh -c 'COMMAND'");
     }
 
-    private CtlException refusal(IOException problem, String remedy) {
-        return new CtlException(ExitCode.USAGE, cannotStart(problem), remedy, problem);
+    private CtlException startFailure(IOException problem, String remedy) {
+        return new CtlException(ExitCode.USAGE, startFailureMessage(problem), remedy, problem);
     }
 }

@@ -17,20 +17,20 @@ public final class Confirmation {
 
     private final Invocation invocation;
     private final ChangeOptions options;
-    private final boolean aloud;
+    private final boolean showConsequences;
 
     public Confirmation(Invocation invocation, ChangeOptions options) {
         this(invocation, options, false);
     }
 
-    private Confirmation(Invocation invocation, ChangeOptions options, boolean aloud) {
+    private Confirmation(Invocation invocation, ChangeOptions options, boolean showConsequences) {
         this.invocation = invocation;
         this.options = options;
-        this.aloud = aloud;
+        this.showConsequences = showConsequences;
     }
 
     /** The same, but shows the consequences even if the plan was confirmed in advance: for changes that lose data. */
-    public Confirmation aloud() {
+    public Confirmation showConsequences() {
         return new Confirmation(invocation, options, true);
     }
 
@@ -40,81 +40,82 @@ public final class Confirmation {
      * @return false after a dry run: the caller is done
      * @throws CtlException if the answer was no, or nobody could be asked
      */
-    public boolean permits(Plan plan) throws IOException {
+    public boolean confirm(Plan plan) throws IOException {
         Context context = invocation.context();
-        return permits(plan, context.isProtected() ? context.name() : null);
+        return confirm(plan, context.isProtected() ? context.name() : null);
     }
 
     /** Confirms a rolling change. If the change causes an outage, the user must type the cluster's name. */
     public boolean permitsRolling(Plan plan, RollingUpdate rolling) throws IOException {
-        return rolling.outageAccepted() ? permits(plan, rolling.cluster()) : permits(plan);
+        return rolling.outageAccepted() ? confirm(plan, rolling.cluster()) : confirm(plan);
     }
 
     /** For everyday changes: asks only if the context is protected. */
-    public boolean permitsEveryday(Plan plan) throws IOException {
+    public boolean confirmIfProtected(Plan plan) throws IOException {
         if (invocation.context().isProtected() || options.dryRun()) {
-            return permits(plan);
+            return confirm(plan);
         }
         return true;
     }
 
     /** For harmless everyday changes: never asks, not even in a protected context; only a dry run stops it. */
-    public boolean permitsUnasked(Plan plan) throws IOException {
-        return !options.dryRun() || permits(plan, null);
+    public boolean proceedUnlessDryRun(Plan plan) throws IOException {
+        return !options.dryRun() || confirm(plan, null);
     }
 
-    /** @param typedName what has to be typed, e.g. a protected context's name; {@code null} when yes is enough */
-    public boolean permits(Plan plan, String typedName) throws IOException {
+    /** @param requiredName what has to be typed, e.g. a protected context's name; {@code null} when yes is enough */
+    public boolean confirm(Plan plan, String requiredName) throws IOException {
         Output output = invocation.output();
         if (options.dryRun()) {
             output.print(plan.report());
-            output.say("DRY RUN: nothing changed");
+            output.info("DRY RUN: nothing changed");
             return false;
         }
-        if (typedName == null ? options.yes() : options.confirm().isPresent()) {
-            checkConfirmedName(typedName);
-            if (aloud) {
-                output.say(plan.title());
-                plan.consequences().forEach(consequence -> output.say("  - " + consequence));
+        if (requiredName == null ? options.yes() : options.confirm().isPresent()) {
+            checkConfirmedName(requiredName);
+            if (showConsequences) {
+                output.info(plan.title());
+                plan.consequences().forEach(consequence -> output.info("  - " + consequence));
             }
             return true;
         }
-        if (!invocation.canAsk()) {
+        if (!invocation.canPrompt()) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
                     plan.title() + ": confirmation is required, but input is not interactive",
-                    typedName == null ? "--yes, or --dry-run to see the plan" : "--confirm " + typedName);
+                    requiredName == null ? "--yes, or --dry-run to see the plan" : "--confirm " + requiredName);
         }
         show(plan, output);
-        ask(typedName, output);
+        prompt(requiredName, output);
         return true;
     }
 
-    private void checkConfirmedName(String typedName) {
-        if (typedName != null && !isNamed(options.confirm().orElseThrow(), typedName)) {
+    private void checkConfirmedName(String requiredName) {
+        if (requiredName != null && !matchesName(options.confirm().orElseThrow(), requiredName)) {
             throw new CtlException(
                     ExitCode.CONFIRMATION_NEEDED,
-                    "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '" + typedName
-                            + "'");
+                    "--confirm is '" + options.confirm().orElseThrow() + "', but the name to confirm is '"
+                            + requiredName + "'");
         }
     }
 
     /** Some names to confirm are ids of clusters, which may be written in capitals. */
-    private static boolean isNamed(String answer, String name) {
+    private static boolean matchesName(String answer, String name) {
         return Context.clusterId(answer).equals(Context.clusterId(name));
     }
 
     private static void show(Plan plan, Output output) {
-        Output conversation = output.asConversation();
-        conversation.print(plan.report());
+        Output promptOutput = output.toStderr();
+        promptOutput.print(plan.report());
     }
 
-    private void ask(String typedName, Output output) throws IOException {
-        output.ask(typedName == null ? "Continue? [y/N] " : "Type " + typedName + " to continue: ");
+    private void prompt(String requiredName, Output output) throws IOException {
+        output.prompt(requiredName == null ? "Continue? [y/N] " : "Type " + requiredName + " to continue: ");
         String answer = readLine(output.console().in());
-        boolean agreed =
-                typedName == null ? answer.toLowerCase(Locale.ROOT).matches("y|yes") : isNamed(answer, typedName);
-        if (!agreed) {
+        boolean confirmed = requiredName == null
+                ? answer.toLowerCase(Locale.ROOT).matches("y|yes")
+                : matchesName(answer, requiredName);
+        if (!confirmed) {
             throw new CtlException(ExitCode.CONFIRMATION_NEEDED, "not confirmed; nothing was changed");
         }
     }

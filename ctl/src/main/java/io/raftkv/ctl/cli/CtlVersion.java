@@ -11,9 +11,9 @@ public final class CtlVersion implements IVersionProvider {
     public static String text() {
         // The class archive has the jar's manifest at hand, whereas a resource is searched for in all modules and
         // jars.
-        String ofJar = CtlVersion.class.getPackage().getImplementationVersion();
-        if (ofJar != null) {
-            return ofJar;
+        String manifestVersion = CtlVersion.class.getPackage().getImplementationVersion();
+        if (manifestVersion != null) {
+            return manifestVersion;
         }
         try (InputStream in = CtlVersion.class.getResourceAsStream("/io/raftkv/ctl/version.properties")) {
             Properties properties = new Properties();

@@ -21,7 +21,7 @@ public final class DataDirectoryOptions {
                     + " listed in the context.")
     private String id;
 
-    public DataDirectoryLocation place(Invocation invocation) {
+    public DataDirectoryLocation resolve(Invocation invocation) {
         if (directory == null && id == null || directory != null && id != null) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -32,9 +32,9 @@ public final class DataDirectoryOptions {
     }
 
     public static DataDirectoryLocation onThisMachine(Invocation invocation, Path directory) {
-        NodeEntry here = NodeEntry.local(Host.THIS_MACHINE, "http://127.0.0.1", directory.toAbsolutePath());
+        NodeEntry localNode = NodeEntry.local(Host.THIS_MACHINE, "http://127.0.0.1", directory.toAbsolutePath());
         String path = directory.toAbsolutePath().normalize().toString();
-        return new DataDirectoryLocation(invocation.hosts().offlineAgent(here), path);
+        return new DataDirectoryLocation(invocation.hosts().offlineAgent(localNode), path);
     }
 
     public static DataDirectoryLocation ofInventory(Invocation invocation, String id) {

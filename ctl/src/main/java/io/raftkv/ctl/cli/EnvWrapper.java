@@ -53,13 +53,13 @@ record EnvWrapper(Path path) {
         });
         environment.putAll(carriers);
 
-        List<String> words = new ArrayList<>(List.of(path.toString(), "--default-signal"));
-        caller.ignoredSignals().forEach(signal -> words.add("--ignore-signal=" + signal));
-        caller.blockedSignals().forEach(signal -> words.add("--block-signal=" + signal));
-        words.addAll(List.of("-S", assignments.toString()));
+        List<String> arguments = new ArrayList<>(List.of(path.toString(), "--default-signal"));
+        caller.ignoredSignals().forEach(signal -> arguments.add("--ignore-signal=" + signal));
+        caller.blockedSignals().forEach(signal -> arguments.add("--block-signal=" + signal));
+        arguments.addAll(List.of("-S", assignments.toString()));
         if (program.toString().contains("=")) { // env would read the path as one more assignment
-            words.addAll(List.of(path.resolveSibling("nice").toString(), "-n", "0"));
+            arguments.addAll(List.of(path.resolveSibling("nice").toString(), "-n", "0"));
         }
-        return words;
+        return arguments;
     }
 }

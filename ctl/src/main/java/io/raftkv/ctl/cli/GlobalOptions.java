@@ -37,7 +37,7 @@ public final class GlobalOptions {
             "--ca",
             "--cert",
             "--key");
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
             names = "--context",
@@ -142,7 +142,7 @@ public final class GlobalOptions {
         return verbose;
     }
 
-    boolean colours(Map<String, String> environment) {
+    boolean useColor(Map<String, String> environment) {
         return !noColor && environment.getOrDefault("NO_COLOR", "").isEmpty();
     }
 
@@ -151,10 +151,10 @@ public final class GlobalOptions {
             return format;
         }
         String name = environment.getOrDefault("RAFTKVCTL_OUTPUT", "");
-        return name.isEmpty() ? OutputFormat.TABLE : formatNamed(name);
+        return name.isEmpty() ? OutputFormat.TABLE : parseFormat(name);
     }
 
-    private static OutputFormat formatNamed(String name) {
+    private static OutputFormat parseFormat(String name) {
         return Arrays.stream(OutputFormat.values())
                 .filter(each -> each.toString().equals(name.toLowerCase(Locale.ROOT)))
                 .findFirst()
@@ -165,7 +165,7 @@ public final class GlobalOptions {
     }
 
     /** The time given by flag or environment, else empty: each command has its own default. */
-    Optional<Duration> givenTimeout(Map<String, String> environment) {
+    Optional<Duration> explicitTimeout(Map<String, String> environment) {
         String text = timeout != null ? timeout : environment.getOrDefault("RAFTKVCTL_TIMEOUT", "");
         if (text.isEmpty()) {
             return Optional.empty();
@@ -182,21 +182,21 @@ public final class GlobalOptions {
     }
 
     Duration timeout(Map<String, String> environment) {
-        return givenTimeout(environment).orElse(TIMEOUT);
+        return explicitTimeout(environment).orElse(DEFAULT_TIMEOUT);
     }
 
     /** Flags alone, for the command that writes them into a context. */
-    public List<String> givenEndpoints() {
+    public List<String> explicitEndpoints() {
         return endpoints == null ? List.of() : urls("--endpoints", String.join(",", endpoints));
     }
 
-    public Optional<Path> givenTokenFile() {
+    public Optional<Path> explicitTokenFile() {
         Optional<Path> file = Optional.ofNullable(tokenFile);
         file.ifPresent(BearerToken::rejectAsPath);
         return file;
     }
 
-    public ClientTlsFiles givenTls() {
+    public ClientTlsFiles explicitTls() {
         return new ClientTlsFiles(
                 Optional.ofNullable(caFile), Optional.ofNullable(certificateFile), Optional.ofNullable(keyFile));
     }
@@ -209,7 +209,7 @@ public final class GlobalOptions {
             variables.put("RAFTKVCTL_CONTEXT", chosen.name());
         }
         if (endpoints != null || contextName != null) {
-            variables.put("RAFTKVCTL_ENDPOINTS", String.join(",", givenEndpoints()));
+            variables.put("RAFTKVCTL_ENDPOINTS", String.join(",", explicitEndpoints()));
         }
         if (configFile != null) {
             variables.put("RAFTKVCTL_CONFIG", configFile.toAbsolutePath().toString());
@@ -259,7 +259,7 @@ public final class GlobalOptions {
         ContextStore store = contextStore(environment);
         if (contextName != null) {
             Context named = store.require(contextName);
-            return endpoints == null ? named : named.withEndpoints(givenEndpoints());
+            return endpoints == null ? named : named.withEndpoints(explicitEndpoints());
         }
         Optional<List<String>> urls = urls(environment);
         String nameInEnvironment = environment.getOrDefault("RAFTKVCTL_CONTEXT", "");
@@ -272,14 +272,14 @@ public final class GlobalOptions {
 
     private Optional<List<String>> urls(Map<String, String> environment) {
         if (endpoints != null) {
-            return Optional.of(givenEndpoints());
+            return Optional.of(explicitEndpoints());
         }
         String text = environment.getOrDefault("RAFTKVCTL_ENDPOINTS", "");
         return text.isBlank() ? Optional.empty() : Optional.of(urls("RAFTKVCTL_ENDPOINTS", text));
     }
 
     private static List<String> urls(String origin, String text) {
-        List<String> urls = Context.endpointsIn(text);
+        List<String> urls = Context.parseEndpoints(text);
         if (urls.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, origin + " contains no endpoint", "http://HOST:8080");
         }
@@ -294,7 +294,7 @@ public final class GlobalOptions {
         }
         String token = environment.getOrDefault("RAFTKVCTL_TOKEN", "");
         if (!token.isBlank()) {
-            return Optional.of(BearerToken.in(token, "RAFTKVCTL_TOKEN"));
+            return Optional.of(BearerToken.parse(token, "RAFTKVCTL_TOKEN"));
         }
         return context.tokenFile().map(GlobalOptions::readToken);
     }
@@ -310,12 +310,12 @@ public final class GlobalOptions {
     /** The file named by flag or environment, which wins over that of the context. */
     public Optional<Path> tokenFile(Map<String, String> environment) {
         String file = environment.getOrDefault("RAFTKVCTL_TOKEN_FILE", "");
-        return givenTokenFile().or(() -> file.isBlank() ? Optional.empty() : Optional.of(TildeExpander.of(file)));
+        return explicitTokenFile().or(() -> file.isBlank() ? Optional.empty() : Optional.of(TildeExpander.of(file)));
     }
 
     public static String readToken(Path file) {
         try {
-            return BearerToken.in(TextFile.read(file), file.toString());
+            return BearerToken.parse(TextFile.read(file), file.toString());
         } catch (TextEncodingException e) {
             throw new CtlException(ExitCode.ACCESS_DENIED, e.getMessage(), null, e);
         } catch (IOException e) {

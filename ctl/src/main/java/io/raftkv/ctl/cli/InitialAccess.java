@@ -33,13 +33,13 @@ public enum InitialAccess {
     }
 
     /** Versions 1.0 and 1.1 know neither tokens nor the settings that came with them. */
-    public static boolean knowsTokens(BinaryFormats agent) {
+    public static boolean supportsTokens(BinaryFormats agent) {
         return agent.formats().getOrDefault(TokenApi.FORMAT, 1) >= TokenApi.FORMAT_VERSION;
     }
 
     /** @throws CtlException if this program cannot be closed from its first start on */
-    public static void requireClosable(BinaryFormats agent, String remedy) {
-        if (!knowsTokens(agent)) {
+    public static void requireSecurable(BinaryFormats agent, String remedy) {
+        if (!supportsTokens(agent)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "raftkv-agent " + agent.version() + " is too old for --access secured: it does not support tokens"

@@ -46,11 +46,11 @@ public final class Invocation implements Closeable {
     private final NodeAddresses addresses = new NodeAddresses();
     private Context context;
     private AgentClient client;
-    private AgentClient leased;
+    private AgentClient leasedClient;
     private String operation;
     private boolean anyCluster;
     private Hosts hosts;
-    private Duration ownTimeout;
+    private Duration timeoutOverride;
 
     public Invocation(
             ExtensionRegistry registry, GlobalOptions options, Map<String, String> environment, Output output) {
@@ -61,11 +61,11 @@ public final class Invocation implements Closeable {
     }
 
     /** The same, for a command within this one: what it prints goes to the conversation. */
-    public Invocation aside() {
-        Invocation aside = new Invocation(registry, options, environment, output.asConversation());
-        aside.context = context;
-        aside.anyCluster = anyCluster;
-        return aside;
+    public Invocation nested() {
+        Invocation nested = new Invocation(registry, options, environment, output.toStderr());
+        nested.context = context;
+        nested.anyCluster = anyCluster;
+        return nested;
     }
 
     /**
@@ -73,15 +73,15 @@ public final class Invocation implements Closeable {
      *
      * @param timeout in place of the one that the user gave
      */
-    public void consult(LeafCommand command, Output to, Duration timeout) throws IOException {
+    public void runReadOnly(LeafCommand command, Output to, Duration timeout) throws IOException {
         Invocation other = new Invocation(registry, options, environment, to);
         other.context = context();
         other.hosts = hosts();
-        other.ownTimeout = timeout;
+        other.timeoutOverride = timeout;
         try {
             command.exitStatus(other);
         } finally {
-            other.readContextAgain(); // closes its client, and leaves the hosts open
+            other.reloadContext(); // closes its client, and leaves the hosts open
         }
     }
 
@@ -99,15 +99,15 @@ public final class Invocation implements Closeable {
         output.print(report);
     }
 
-    public void say(String line) {
-        output.say(line);
+    public void info(String line) {
+        output.info(line);
     }
 
     public void warn(String line) {
         output.warn(line);
     }
 
-    public void done(String line) {
+    public void success(String line) {
         output.done(line);
     }
 
@@ -115,7 +115,7 @@ public final class Invocation implements Closeable {
         return environment;
     }
 
-    public GlobalOptions givenOptions() {
+    public GlobalOptions globalOptions() {
         return options;
     }
 
@@ -133,7 +133,7 @@ public final class Invocation implements Closeable {
     public Optional<String> pinnedCluster() {
         try {
             return context().clusterId();
-        } catch (NoContextSelectedException anyOfThem) {
+        } catch (NoContextSelectedException noContext) {
             return Optional.empty();
         }
     }
@@ -145,7 +145,7 @@ public final class Invocation implements Closeable {
     }
 
     /** The stored context has changed: from now on, {@link #context} and {@link #client} follow it. */
-    public void readContextAgain() {
+    public void reloadContext() {
         if (client != null) {
             client.close();
         }
@@ -155,7 +155,7 @@ public final class Invocation implements Closeable {
 
     /** From now on this context counts, although no file has it. */
     public void useContext(Context unstored) {
-        readContextAgain();
+        reloadContext();
         context = unstored;
     }
 
@@ -163,7 +163,7 @@ public final class Invocation implements Closeable {
      * This command may replace the cluster that the context names with another one, or find another one there: from now
      * on, {@link #client} talks to whichever cluster answers.
      */
-    public void speakToAnyCluster() {
+    public void allowAnyCluster() {
         if (client != null && !anyCluster) {
             client.close();
             client = null;
@@ -175,7 +175,7 @@ public final class Invocation implements Closeable {
     void operation(String id) {
         operation = id;
         if (client != null) {
-            client = client.marked(AgentClient.OPERATION, id);
+            client = client.withHeader(AgentClient.OPERATION_HEADER, id);
         }
     }
 
@@ -196,13 +196,13 @@ public final class Invocation implements Closeable {
                         "use the version that started it: " + operation.begun().program()));
     }
 
-    CommandAudit audit(List<String> words) {
+    CommandAudit audit(List<String> argv) {
         return new CommandAudit(
-                UserAuditLog.of(environment), OperatorIdentity.of(environment), CtlVersion.text(), words, output::warn);
+                UserAuditLog.of(environment), OperatorIdentity.of(environment), CtlVersion.text(), argv, output::warn);
     }
 
     /** What is known of this command so far, for the audit trail; makes no requests. */
-    CommandAuditScope known() {
+    CommandAuditScope auditScope() {
         return new CommandAuditScope(
                 context == null ? null : context.name(),
                 client == null
@@ -219,14 +219,14 @@ public final class Invocation implements Closeable {
     public AgentClient client() {
         if (client == null) {
             OperatorIdentity self = OperatorIdentity.of(environment);
-            Context spokenTo = anyCluster ? context().ofAnyCluster() : context();
-            client = AgentClient.of(spokenTo, options.tokenSource(context(), environment), timeout())
-                    .marked(AgentClient.OPERATOR, self.user() + "@" + self.host());
+            Context target = anyCluster ? context().withoutClusterId() : context();
+            client = AgentClient.of(target, options.tokenSource(context(), environment), timeout())
+                    .withHeader(AgentClient.OPERATOR_HEADER, self.user() + "@" + self.host());
             if (operation != null) {
-                client = client.marked(AgentClient.OPERATION, operation);
+                client = client.withHeader(AgentClient.OPERATION_HEADER, operation);
             }
         }
-        return leased == null ? client : leased;
+        return leasedClient == null ? client : leasedClient;
     }
 
     /** Returns a client for one node, or the cluster's client if that node is the only one. */
@@ -241,27 +241,27 @@ public final class Invocation implements Closeable {
     }
 
     /** From here on every call of {@link #client} names this lease. */
-    public void workUnder(HeldLease lease) {
-        leased = lease.client();
+    public void useLease(HeldLease lease) {
+        leasedClient = lease.client();
     }
 
-    public void workWithoutLease() {
-        leased = null;
+    public void clearLease() {
+        leasedClient = null;
     }
 
     /** The same agents, with as much time for a change of the membership as it may need. */
-    AgentClient patient(AgentClient agents) {
-        return agents.withTimeout(givenTimeout().orElse(LiveCluster.CHANGE_MAX));
+    AgentClient withMembershipTimeout(AgentClient agents) {
+        return agents.withTimeout(explicitTimeout().orElse(LiveCluster.MEMBERSHIP_CHANGE_TIMEOUT));
     }
 
     /**
      * Makes one change of the membership, under a lease of its own.
      *
-     * @param what it is, as others shall read it
+     * @param description it is, as others shall read it
      */
-    public <T> T changeMembers(String what, Function<AgentClient, T> change) {
-        try (HeldLease lease = HeldLease.take(client(), what)) {
-            return change.apply(patient(lease.client()));
+    public <T> T changeMembers(String description, Function<AgentClient, T> change) {
+        try (HeldLease lease = HeldLease.take(client(), description)) {
+            return change.apply(withMembershipTimeout(lease.client()));
         }
     }
 
@@ -285,7 +285,7 @@ public final class Invocation implements Closeable {
     }
 
     public SelectedContext selectedContext() {
-        return new SelectedContext(this::context, this::contextStore, this::readContextAgain);
+        return new SelectedContext(this::context, this::contextStore, this::reloadContext);
     }
 
     public Login login() {
@@ -319,16 +319,16 @@ public final class Invocation implements Closeable {
 
     /** The time given by the user, else ten seconds. */
     public Duration timeout() {
-        return ownTimeout != null ? ownTimeout : options.timeout(environment);
+        return timeoutOverride != null ? timeoutOverride : options.timeout(environment);
     }
 
     /** The time given by the user, if any. */
-    public Optional<Duration> givenTimeout() {
-        return options.givenTimeout(environment);
+    public Optional<Duration> explicitTimeout() {
+        return options.explicitTimeout(environment);
     }
 
     /** Whether a question can be asked and answered. */
-    public boolean canAsk() {
+    public boolean canPrompt() {
         return !options.noInput()
                 && output.console().inTerminal()
                 && output.console().errTerminal();

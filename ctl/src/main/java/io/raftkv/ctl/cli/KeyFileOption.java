@@ -61,7 +61,7 @@ public final class KeyFileOption {
      *
      * @throws CtlException if a key is named for a backup that was catalogued as one without
      */
-    public void requireNeeded(NamedRepository location, CatalogEntry entry) {
+    public void requireEncryptedEntry(NamedRepository location, CatalogEntry entry) {
         if (entry.keyId() == null && (keyFile != null || location.isEncrypted())) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,

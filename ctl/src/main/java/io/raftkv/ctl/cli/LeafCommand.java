@@ -15,20 +15,20 @@ public abstract class LeafCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         RootCommand root = (RootCommand) spec.root().userObject();
         try (Invocation invocation = root.invocation()) {
-            if (changes()) {
+            if (isMutating()) {
                 root.audit(invocation.audit(RedactedCommandLine.of(spec)), invocation);
             }
             try {
                 return exitStatus(invocation);
             } finally {
-                TildeExpander.warn(invocation::warn);
+                TildeExpander.flushWarnings(invocation::warn);
             }
         }
     }
 
     /** Whether this run may change something, and so belongs into the audit trail. */
-    protected boolean changes() {
-        return RedactedCommandLine.change(spec);
+    protected boolean isMutating() {
+        return RedactedCommandLine.isMutating(spec);
     }
 
     /** Whether the command line has this option: its value does not tell, if it has a default. */

@@ -32,9 +32,9 @@ import java.util.function.Consumer;
 /** The cluster of the context: its agents over HTTP, its machines through the hosts. */
 final class LiveCluster implements Cluster {
     /** An agent that changes the membership waits up to a minute for the others. */
-    static final Duration CHANGE_MAX = Duration.ofSeconds(75);
+    static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     private final Invocation invocation;
 
@@ -44,12 +44,12 @@ final class LiveCluster implements Cluster {
 
     @Override
     public ClusterStatus status() {
-        return invocation.survey().take();
+        return invocation.survey().collect();
     }
 
     @Override
-    public Timeouts patience() {
-        return Timeouts.of(invocation.givenTimeout());
+    public Timeouts timeouts() {
+        return Timeouts.of(invocation.explicitTimeout());
     }
 
     @Override
@@ -62,44 +62,44 @@ final class LiveCluster implements Cluster {
         return new LiveNode(entry.id(), Optional.of(entry));
     }
 
-    private AgentClient patientClient() {
-        return invocation.patient(invocation.client());
+    private AgentClient membershipClient() {
+        return invocation.withMembershipTimeout(invocation.client());
     }
 
     @Override
-    public void transfer(String toNode) {
-        patientClient().transfer(Optional.of(toNode));
+    public void transferLeadership(String toNode) {
+        membershipClient().transfer(Optional.of(toNode));
     }
 
     @Override
     public void admit(JoinRequest node) {
-        patientClient().join(node);
+        membershipClient().join(node);
     }
 
     @Override
     public void remove(String id) {
-        patientClient().remove(new RemoveRequest(id, null));
+        membershipClient().remove(new RemoveRequest(id, null));
     }
 
     @Override
-    public List<String> whoDisagrees(String id, Optional<String> suffrage) {
+    public List<String> disagreeingMembers(String id, Optional<String> suffrage) {
         return status().members().stream()
                 .filter(node -> node.isUp() && node.http() != null)
-                .filter(node -> !says(node, id, suffrage))
+                .filter(node -> !reportsSuffrage(node, id, suffrage))
                 .map(NodeStatus::id)
                 .toList();
     }
 
-    private boolean says(NodeStatus asked, String id, Optional<String> suffrage) {
+    private boolean reportsSuffrage(NodeStatus queried, String id, Optional<String> suffrage) {
         try {
-            NodesResponse told =
-                    invocation.agentOf(asked).withTimeout(ANSWER_MAX).nodes();
-            return told.nodes().stream()
+            NodesResponse response =
+                    invocation.agentOf(queried).withTimeout(PROBE_TIMEOUT).nodes();
+            return response.nodes().stream()
                     .filter(node -> node.id().equals(id))
                     .map(NodeView::suffrage)
                     .findFirst()
                     .equals(suffrage);
-        } catch (CtlException noAnswer) {
+        } catch (CtlException unreachable) {
             return false;
         }
     }
@@ -148,38 +148,38 @@ final class LiveCluster implements Cluster {
         }
 
         /** Ignores what this process already knows of the cluster: a moment ago it may have been in another epoch. */
-        private AgentClient alone() {
+        private AgentClient freshClient() {
             Context context = invocation.context();
-            Context itself = Context.of(id, List.of(http())).withTls(context.tls());
+            Context nodeContext = Context.of(id, List.of(http())).withTls(context.tls());
             return AgentClient.of(
-                    itself, invocation.givenOptions().token(context, invocation.environment()), ANSWER_MAX);
+                    nodeContext, invocation.globalOptions().token(context, invocation.environment()), PROBE_TIMEOUT);
         }
 
         @Override
         public boolean isReady() {
-            try (AgentClient agent = alone()) {
+            try (AgentClient agent = freshClient()) {
                 return agent.isReady();
             }
         }
 
         @Override
         public Optional<NodeProgress> progress() {
-            try (AgentClient agent = alone()) {
+            try (AgentClient agent = freshClient()) {
                 agent.health();
                 Optional<Long> epoch = agent.cluster().map(ClusterTag::epoch);
-                return Optional.of(figures(agent)
+                return Optional.of(raftStats(agent)
                         .map(raft -> new NodeProgress(epoch, raft.appliedIndex(), raft.lastIndex()))
                         .orElse(new NodeProgress(epoch, 0, 0)));
-            } catch (CtlException noAnswer) {
+            } catch (CtlException unreachable) {
                 return Optional.empty();
             }
         }
 
         /** Empty when it does not tell: also where {@code auth.public_stats} is off and the token has expired. */
-        private static Optional<RaftStats> figures(AgentClient agent) {
+        private static Optional<RaftStats> raftStats(AgentClient agent) {
             try {
                 return Optional.of(agent.stats().raft());
-            } catch (CtlException untold) {
+            } catch (CtlException unavailable) {
                 return Optional.empty();
             }
         }
@@ -189,19 +189,19 @@ final class LiveCluster implements Cluster {
         public DrainResponse drain(Duration timeout, Consumer<DrainResponse> progress) {
             AgentClient agent = agent();
             Deadline deadline = Deadline.in(timeout);
-            CompletableFuture<DrainResponse> answer = CompletableFuture.supplyAsync(
+            CompletableFuture<DrainResponse> response = CompletableFuture.supplyAsync(
                     () -> agent.withTimeout(timeout).drain(), task -> DaemonThreads.start("drain", task));
-            while (!answer.isDone() && !deadline.isOver()) {
+            while (!response.isDone() && !deadline.isExpired()) {
                 try {
-                    progress.accept(agent.withTimeout(ANSWER_MAX).drained());
-                } catch (CtlException notNow) {
+                    progress.accept(agent.withTimeout(PROBE_TIMEOUT).drainStatus());
+                } catch (CtlException ignored) {
                     // Only the answer counts.
                 }
-                deadline.pause(patience().look());
+                deadline.pause(timeouts().look());
             }
-            return answer.isDone()
-                    ? join(answer)
-                    : agent.withTimeout(ANSWER_MAX).drained();
+            return response.isDone()
+                    ? join(response)
+                    : agent.withTimeout(PROBE_TIMEOUT).drainStatus();
         }
 
         @Override
@@ -210,9 +210,9 @@ final class LiveCluster implements Cluster {
         }
     }
 
-    private static DrainResponse join(CompletableFuture<DrainResponse> answer) {
+    private static DrainResponse join(CompletableFuture<DrainResponse> response) {
         try {
-            return answer.join();
+            return response.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof CtlException known) {
                 throw known;

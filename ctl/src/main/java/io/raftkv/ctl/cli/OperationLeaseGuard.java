@@ -21,18 +21,18 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
     /** A cluster that has a majority has a leader by then. */
     private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
-    private static final Duration LOOK_MAX = Duration.ofSeconds(3);
+    private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(3);
 
     private final Invocation invocation;
-    private final LeasePolicy cover;
+    private final LeasePolicy policy;
     private final String id;
     private final String operation;
     private Optional<HeldLease> held = Optional.empty();
-    private boolean absenceTold;
+    private boolean missingLeaseReported;
 
-    OperationLeaseGuard(Invocation invocation, LeasePolicy cover, String id, String title) {
+    OperationLeaseGuard(Invocation invocation, LeasePolicy policy, String id, String title) {
         this.invocation = invocation;
-        this.cover = cover;
+        this.policy = policy;
         this.id = id;
         this.operation =
                 (title.length() > TITLE_MAX ? title.substring(0, TITLE_MAX) : title) + " (operation " + id + ")";
@@ -40,28 +40,28 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
 
     /** Called before an operation is resumed or ended: takes over the lease that a killed process may have left. */
     void reclaim() {
-        held = HeldLease.leftBy(invocation.client().withTimeout(LOOK_MAX), operation);
-        held.ifPresent(invocation::workUnder);
+        held = HeldLease.reclaim(invocation.client().withTimeout(RECLAIM_TIMEOUT), operation);
+        held.ifPresent(invocation::useLease);
     }
 
     /** @throws CtlException exit code 9 when somebody else has it, or took it over */
     @Override
     public void require(int number, Step step) {
-        if (!cover.steps().test(number)) {
-            if (!cover.kept()) {
+        if (!policy.steps().test(number)) {
+            if (!policy.kept()) {
                 abandon();
             }
             return;
         }
         if (held.isEmpty()) {
-            take();
+            acquire();
             return;
         }
         try {
-            held.get().requireInForce();
+            held.get().requireValid();
         } catch (CtlException e) {
-            if (!isTakenAway(e)) {
-                goOnWithout(e);
+            if (!isLeaseLost(e)) {
+                continueWithoutLease(e);
                 return;
             }
             throw new CtlException(
@@ -72,19 +72,19 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
         }
     }
 
-    private void take() {
+    private void acquire() {
         // One of its own: a client remembers the epoch that it saw, and a restore founds the next one.
-        AgentClient fresh = invocation.client().withTimeout(patience());
+        AgentClient fresh = invocation.client().withTimeout(acquireTimeout());
         try {
-            HeldLease lease = HeldLease.takeAgain(fresh, operation);
+            HeldLease lease = HeldLease.reacquire(fresh, operation);
             held = Optional.of(lease);
-            invocation.workUnder(lease);
+            invocation.useLease(lease);
         } catch (CtlException e) {
-            goOnWithout(e);
+            continueWithoutLease(e);
         }
     }
 
-    private static boolean isTakenAway(CtlException e) {
+    private static boolean isLeaseLost(CtlException e) {
         return e instanceof AgentException known && known.errorCode() == ErrorCode.LEASE_LOST;
     }
 
@@ -93,27 +93,27 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
      *
      * @throws CtlException the one given, when this operation is for living clusters only, or the cluster lives
      */
-    private void goOnWithout(CtlException because) {
-        if (!cover.withoutCluster() || !isLost(because)) {
-            throw because;
+    private void continueWithoutLease(CtlException cause) {
+        if (!policy.withoutCluster() || !isClusterUnavailable(cause)) {
+            throw cause;
         }
         abandon();
-        if (!absenceTold) {
-            invocation.say("continuing without a lease: " + because.getMessage()
+        if (!missingLeaseReported) {
+            invocation.info("continuing without a lease: " + cause.getMessage()
                     + "; the cluster is unavailable, so nothing prevents another operation from starting at the"
                     + " same time");
-            absenceTold = true;
+            missingLeaseReported = true;
         }
     }
 
     /** If the cluster may be lost, the wait for it is shorter than for one that should be alive. */
-    private Duration patience() {
+    private Duration acquireTimeout() {
         Duration given = invocation.timeout();
-        return cover.withoutCluster() && given.compareTo(ELECTION_MAX) > 0 ? ELECTION_MAX : given;
+        return policy.withoutCluster() && given.compareTo(ELECTION_MAX) > 0 ? ELECTION_MAX : given;
     }
 
     /** No agent answers, or not in time, or no node leads: a restore may be needed in each of these cases. */
-    private static boolean isLost(CtlException e) {
+    private static boolean isClusterUnavailable(CtlException e) {
         return e.exitCode() == ExitCode.NO_LEADER
                 || e.exitCode() == ExitCode.TIMEOUT
                 || e.code().equals("UNREACHABLE");
@@ -122,16 +122,16 @@ final class OperationLeaseGuard implements StepPermit, AutoCloseable {
     private void abandon() {
         held.ifPresent(lease -> {
             lease.abandon();
-            invocation.output().detail("the lease is unavailable because the cluster is down");
+            invocation.output().verbose("the lease is unavailable because the cluster is down");
         });
         held = Optional.empty();
-        invocation.workWithoutLease();
+        invocation.clearLease();
     }
 
     @Override
     public void close() {
         held.ifPresent(HeldLease::close);
         held = Optional.empty();
-        invocation.workWithoutLease();
+        invocation.clearLease();
     }
 }

@@ -18,37 +18,37 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     private static final long TICK_MILLIS = 100;
 
     private final Output output;
-    private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("operation-progress"));
+    private final ScheduledExecutorService ticker =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("operation-progress"));
     private ProgressBar current;
-    private boolean counted;
+    private boolean showingBytes;
 
     public OperationProgress(Output output) {
         this.output = output;
-        clock.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        ticker.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void tick() {
-        if (current != null && !counted) {
+        if (current != null && !showingBytes) {
             current.tick();
         }
     }
 
     @Override
-    public synchronized void examined(int step, String name) {
-        waitFor(name);
+    public synchronized void checking(int step, String name) {
+        showWaiting(name);
         current.note("checking the step's status and preconditions");
     }
 
     @Override
     public synchronized ProgressListener started(int step, String name) {
-        waitFor(name);
+        showWaiting(name);
         return new StepListener(name);
     }
 
     private final class StepListener implements ProgressListener {
         private final String name;
-        private long last;
+        private long lastBytes;
 
         StepListener(String name) {
             this.name = name;
@@ -60,28 +60,28 @@ public final class OperationProgress implements OperationListener, AutoCloseable
                 if (current == null) {
                     return;
                 }
-                if (!counted || doneBytes < last) {
+                if (!showingBytes || doneBytes < lastBytes) {
                     current.close();
                     current = output.progress(name, totalBytes);
-                    counted = true;
-                    last = 0;
+                    showingBytes = true;
+                    lastBytes = 0;
                 }
-                current.advance(doneBytes - last);
-                last = doneBytes;
+                current.advance(doneBytes - lastBytes);
+                lastBytes = doneBytes;
             }
         }
 
         /** The work after the last byte can take a while: a bar that stays at 100 % would look stuck. */
         @Override
-        public void note(String words) {
+        public void note(String text) {
             synchronized (OperationProgress.this) {
                 if (current == null) {
                     return;
                 }
-                if (counted) {
-                    waitFor(name);
+                if (showingBytes) {
+                    showWaiting(name);
                 }
-                current.note(words);
+                current.note(text);
             }
         }
     }
@@ -93,7 +93,7 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     }
 
     @Override
-    public synchronized void found(int step, String name) {
+    public synchronized void alreadyDone(int step, String name) {
         endLine();
         output.done(name + "  (already done)");
     }
@@ -107,7 +107,7 @@ public final class OperationProgress implements OperationListener, AutoCloseable
     @Override
     public synchronized void undone(int step, String name, UndoResult result) {
         endLine();
-        String remark = result.remark().map(words -> "  (" + words + ")").orElse("");
+        String remark = result.remark().map(text -> "  (" + text + ")").orElse("");
         if (result.undone()) {
             output.done("rolled back: " + name + remark);
         } else {
@@ -122,15 +122,15 @@ public final class OperationProgress implements OperationListener, AutoCloseable
         }
     }
 
-    private void waitFor(String name) {
+    private void showWaiting(String name) {
         endLine();
         current = output.waiting(name);
-        counted = false;
+        showingBytes = false;
     }
 
     @Override
     public synchronized void close() {
-        clock.shutdownNow();
+        ticker.shutdownNow();
         endLine();
     }
 }

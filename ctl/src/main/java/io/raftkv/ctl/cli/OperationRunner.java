@@ -53,21 +53,21 @@ public final class OperationRunner {
     }
 
     /** Begins a procedure, and returns when it is done. */
-    public Operation carryOut(OperationKind kind, Procedure procedure, String id) throws IOException {
+    public Operation execute(OperationKind kind, Procedure procedure, String id) throws IOException {
         try (OperationLeaseGuard lease = lease(kind, id, procedure.title(), procedure.parameters())) {
             store.requireFree(procedure.subject());
             lease.require(1, procedure.steps().get(0));
             try (LockedOperation open =
                     store.begin(procedure, id, invocation.context().name(), operator, CtlVersion.text())) {
-                output.detail("operation " + id + ": " + procedure.title());
+                output.verbose("operation " + id + ": " + procedure.title());
                 return run(kind, procedure, open, lease);
             }
         }
     }
 
     /** The same under an id of its own; prints the result. */
-    public void carryOutAndPrint(OperationKind kind, Procedure procedure) throws IOException {
-        output.print(kind.report(carryOut(kind, procedure, store.freeId())));
+    public void executeAndPrint(OperationKind kind, Procedure procedure) throws IOException {
+        output.print(kind.report(execute(kind, procedure, store.newId())));
     }
 
     private OperationLeaseGuard lease(OperationKind kind, String id, String title, JsonNode parameters) {
@@ -86,9 +86,9 @@ public final class OperationRunner {
     /** Resumes an interrupted operation; does nothing for one that is already done. */
     public Operation resume(OperationKind kind, LockedOperation open) throws IOException {
         if (hasEndedAs(OperationOutcome.DONE, open)) {
-            leftLease(open.operation());
+            releaseLeftoverLease(open.operation());
             output.done("operation " + open.operation().id() + " is already done");
-            kind.tidy(open.operation());
+            kind.cleanUp(open.operation());
             return open.operation();
         }
         Procedure procedure = kind.rebuild(open.operation());
@@ -102,34 +102,34 @@ public final class OperationRunner {
     private Operation run(OperationKind kind, Procedure procedure, LockedOperation open, OperationLeaseGuard lease)
             throws IOException {
         String id = open.operation().id();
-        Operation found = open.operation();
+        Operation initial = open.operation();
         try (GracefulStopHandler stop = new GracefulStopHandler(output);
                 OperationProgress progress = new OperationProgress(output)) {
             OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
             try {
-                requireEnded(run.carryOut(), id, "resume");
+                requireEnded(run.execute(), id, "resume");
             } catch (IOException | RuntimeException e) {
                 OptionalInt failed = run.failedStep();
-                if (failed.isPresent() && isTakenBack(kind, found, open.operation(), failed.getAsInt(), e)) {
-                    Optional<CtlException> halfWay = takeBack(run, open, failed.getAsInt(), e);
-                    if (halfWay.isPresent()) {
-                        throw halfWay.get();
+                if (failed.isPresent() && shouldRollBack(kind, initial, open.operation(), failed.getAsInt(), e)) {
+                    Optional<CtlException> partial = rollBack(run, open, failed.getAsInt(), e);
+                    if (partial.isPresent()) {
+                        throw partial.get();
                     }
                 }
                 throw e;
             }
         } catch (IOException | RuntimeException e) {
-            sayHowToGoOn(open.operation(), open.operation().aborting(), e);
+            printRecoveryHint(open.operation(), open.operation().aborting(), e);
             throw e;
         }
-        tidy(kind, open.operation());
+        cleanUp(kind, open.operation());
         return open.operation();
     }
 
     /** Only empty directories are left to clean up: no reason to report a finished operation as failed. */
-    private void tidy(OperationKind kind, Operation done) {
+    private void cleanUp(OperationKind kind, Operation done) {
         try {
-            kind.tidy(done);
+            kind.cleanUp(done);
         } catch (IOException | CtlException e) {
             output.warn("cleanup failed (" + ErrorMessages.of(e) + "); try again: raftkvctl op resume " + done.id());
         }
@@ -140,45 +140,45 @@ public final class OperationRunner {
      * resumed. Only an operation that has just stopped the nodes is rolled back, so that they run again. Nothing is
      * rolled back that may be serving clients unseen.
      */
-    private static boolean isTakenBack(
-            OperationKind kind, Operation found, Operation now, int failed, Exception because) {
-        boolean acted = now.steps().get(failed - 1).progress() == StepPhase.FAILED;
-        boolean inUse = because instanceof CtlException known && known.exitCode() == ExitCode.LOCKED;
-        boolean justStopped = found.isWithoutEffect() && kind.hasStopped(now);
-        return now.ended().isEmpty()
-                && !(because instanceof RunningNodeUnreachableException)
+    private static boolean shouldRollBack(
+            OperationKind kind, Operation initial, Operation current, int failed, Exception cause) {
+        boolean acted = current.steps().get(failed - 1).progress() == StepPhase.FAILED;
+        boolean inUse = cause instanceof CtlException known && known.exitCode() == ExitCode.LOCKED;
+        boolean justStopped = initial.isWithoutEffect() && kind.hasStoppedNodes(current);
+        return current.ended().isEmpty()
+                && !(cause instanceof RunningNodeUnreachableException)
                 && (acted || justStopped && !inUse)
-                && kind.isTakenBackAfter(found, failed);
+                && kind.rollsBackOnFailure(initial, failed);
     }
 
     /** @return how that ended, when more than the failed step had been begun; else its reason says it all */
-    private Optional<CtlException> takeBack(OperationExecutor run, LockedOperation open, int failed, Exception because)
+    private Optional<CtlException> rollBack(OperationExecutor run, LockedOperation open, int failed, Exception cause)
             throws IOException {
-        boolean halfWay =
+        boolean partial =
                 open.operation().steps().stream().anyMatch(step -> step.mayHaveActed() && step.number() != failed);
-        output.say("this step failed: " + ErrorMessages.of(because));
-        output.say("rolling back the operation");
+        output.info("this step failed: " + ErrorMessages.of(cause));
+        output.info("rolling back the operation");
         try {
-            requireEnded(run.takeBack(operator), open.operation().id(), "abort");
+            requireEnded(run.rollBack(operator), open.operation().id(), "abort");
         } catch (IOException | RuntimeException e) {
-            e.addSuppressed(because);
+            e.addSuppressed(cause);
             throw e;
         }
-        if (!halfWay) {
+        if (!partial) {
             return Optional.empty();
         }
         return Optional.of(new CtlException(
                 ExitCode.ROLLED_BACK,
-                ErrorMessages.of(because) + "; all changes were rolled back",
-                because instanceof CtlException known ? known.remedy().orElse(null) : null,
-                because));
+                ErrorMessages.of(cause) + "; all changes were rolled back",
+                cause instanceof CtlException known ? known.remedy().orElse(null) : null,
+                cause));
     }
 
     /** Rolls it back; does nothing if that was already done. */
     public Operation abort(OperationKind kind, LockedOperation open) throws IOException {
         String id = open.operation().id();
         if (hasEndedAs(OperationOutcome.ABORTED, open)) {
-            leftLease(open.operation());
+            releaseLeftoverLease(open.operation());
             output.done("operation " + id + " was already aborted");
             return open.operation();
         }
@@ -188,36 +188,42 @@ public final class OperationRunner {
                 OperationLeaseGuard lease = lease(kind, open.operation())) {
             lease.reclaim();
             OperationExecutor run = new OperationExecutor(procedure, open, progress, stop, lease, Clock.systemUTC());
-            requireEnded(run.takeBack(operator), id, "abort");
+            requireEnded(run.rollBack(operator), id, "abort");
         } catch (IOException | RuntimeException e) {
-            sayHowToGoOn(open.operation(), true, e);
+            printRecoveryHint(open.operation(), true, e);
             throw e;
         }
         return open.operation();
     }
 
     /** Ends it, and leaves everything as it is. */
-    public Operation giveUp(LockedOperation open) throws IOException {
-        leftLease(open.operation());
+    public Operation abandon(LockedOperation open) throws IOException {
+        releaseLeftoverLease(open.operation());
         if (!hasEndedAs(OperationOutcome.FAILED, open)) {
-            String remark = "given up as it was, by " + operator.words();
+            String remark = "given up as it was, by " + operator.describe();
             open.append(new JournalRecord.Ended(OperationOutcome.FAILED, remark, System.currentTimeMillis()));
         }
         return open.operation();
     }
 
     /** Releases the lease that a process may have left if it was killed after its operation had ended. */
-    private void leftLease(Operation operation) {
+    private void releaseLeftoverLease(Operation operation) {
         invocation.operation(operation.id());
         try (OperationLeaseGuard lease = new OperationLeaseGuard(
-                invocation, LeasePolicy.WHOLE, operation.id(), operation.begun().title())) {
+                invocation,
+                LeasePolicy.ALL_STEPS,
+                operation.id(),
+                operation.begun().title())) {
             lease.reclaim();
         }
     }
 
     /** @throws CtlException when it ended in another way */
-    private static boolean hasEndedAs(OperationOutcome ending, LockedOperation open) {
-        if (open.operation().ended().filter(ended -> ended.as() == ending).isPresent()) {
+    private static boolean hasEndedAs(OperationOutcome operationOutcome, LockedOperation open) {
+        if (open.operation()
+                .ended()
+                .filter(ended -> ended.as() == operationOutcome)
+                .isPresent()) {
             return true;
         }
         open.operation().requireOpen();
@@ -225,13 +231,13 @@ public final class OperationRunner {
     }
 
     /** An interruption says that itself. */
-    private void sayHowToGoOn(Operation operation, boolean aborting, Exception because) {
-        if (operation.ended().isEmpty() && CtlException.exitCodeOf(because) != ExitCode.INTERRUPTED) {
+    private void printRecoveryHint(Operation operation, boolean aborting, Exception cause) {
+        if (operation.ended().isEmpty() && CtlException.exitCodeOf(cause) != ExitCode.INTERRUPTED) {
             String id = operation.id();
             String state = aborting
                     ? " is not rolled back; try again: "
                     : " is not finished; resume: raftkvctl op resume " + id + "   roll back: ";
-            output.say("operation " + id + state + "raftkvctl op abort " + id);
+            output.info("operation " + id + state + "raftkvctl op abort " + id);
         }
     }
 

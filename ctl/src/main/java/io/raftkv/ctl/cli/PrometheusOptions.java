@@ -36,7 +36,7 @@ public final class PrometheusOptions {
             return invocation
                     .context()
                     .prometheus()
-                    .map(own -> new PrometheusEndpoint(own.url(), login.or(own::loginFile)));
+                    .map(configured -> new PrometheusEndpoint(configured.url(), login.or(configured::loginFile)));
         }
         PrometheusEndpoint given = new PrometheusEndpoint(url, login);
         if (given.hasPassword()) {

@@ -33,17 +33,17 @@ public final class RecentBackupOptions {
     private boolean none;
 
     /** Backs up what was written since the last backup, or everything where the nodes no longer have that. */
-    public static void continueChain(Invocation invocation, NamedRepository location) throws IOException {
-        make(invocation, location, "--incremental");
+    public static void createIncremental(Invocation invocation, NamedRepository location) throws IOException {
+        createBackup(invocation, location, "--incremental");
     }
 
     /** Its report belongs to the conversation: the result of the command is another one. */
-    static void make(Invocation invocation, NamedRepository location, String... options) throws IOException {
+    static void createBackup(Invocation invocation, NamedRepository location, String... options) throws IOException {
         List<String> line = new ArrayList<>(List.of("--repo", location.address().text()));
         line.addAll(List.of(options));
         CtlCommand create = (CtlCommand) invocation.command("backup create", line.toArray(String[]::new));
-        try (Invocation aside = invocation.aside()) {
-            ExitCode code = create.run(aside);
+        try (Invocation nested = invocation.nested()) {
+            ExitCode code = create.run(nested);
             if (code != ExitCode.OK) {
                 throw new CtlException(code, "the backup failed, so the operation was not started");
             }
@@ -51,7 +51,7 @@ public final class RecentBackupOptions {
     }
 
     /** @return empty when there is one already, or none is wanted */
-    public Optional<RequiredBackup> need(Invocation invocation, ClusterStatus status) throws IOException {
+    public Optional<RequiredBackup> requiredBackup(Invocation invocation, ClusterStatus status) throws IOException {
         if (none) {
             return Optional.empty();
         }
@@ -63,22 +63,23 @@ public final class RecentBackupOptions {
                     e.exitCode(),
                     "this operation requires a backup: " + e.getMessage(),
                     e.remedy()
-                            .map(words -> words + "; to continue without a backup: --no-backup")
+                            .map(remedy -> remedy + "; to continue without a backup: --no-backup")
                             .orElse("--no-backup"),
                     e);
         }
-        Duration atMost = ageMax();
+        Duration maxAge = ageMax();
         Optional<CatalogEntry> newest =
-                CatalogEntry.newest(RepositoryOption.open(invocation, location).proven().stream()
+                CatalogEntry.newest(RepositoryOption.open(invocation, location).verifiedEntries().stream()
                         .filter(entry -> entry.clusterId().equals(status.clusterId()))
                         .toList());
         if (newest.isEmpty()) {
             return Optional.of(new RequiredBackup(location, "it has no verified backup of this cluster"));
         }
-        Duration old = Duration.between(newest.get().backupId().begun(), Instant.now());
-        return old.compareTo(atMost) <= 0
+        Duration backupAge = Duration.between(newest.get().backupId().startedAt(), Instant.now());
+        return backupAge.compareTo(maxAge) <= 0
                 ? Optional.empty()
-                : Optional.of(new RequiredBackup(location, "its newest backup is " + HumanDuration.of(old) + " old"));
+                : Optional.of(new RequiredBackup(
+                        location, "its newest backup is " + HumanDuration.format(backupAge) + " old"));
     }
 
     private Duration ageMax() {

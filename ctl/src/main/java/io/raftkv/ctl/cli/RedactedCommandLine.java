@@ -13,33 +13,34 @@ import picocli.CommandLine.ParseResult;
 /** A command as it was given, fit to be written down: without values of keys and without secrets. */
 final class RedactedCommandLine {
     private static final String MASK = "***";
-    private static final int WORD_MAX = 500;
+    private static final int ARGUMENT_CHARS_MAX = 500;
 
     private RedactedCommandLine() {}
 
     static List<String> of(CommandSpec command) {
-        List<String> words = new ArrayList<>(List.of(command.qualifiedName(" ").split(" ")));
-        words.remove(0);
-        ParseResult given = command.commandLine().getParseResult();
-        for (ArgSpec argument : new LinkedHashSet<>(given.matchedArgs())) { // one for each time it was given
+        List<String> arguments =
+                new ArrayList<>(List.of(command.qualifiedName(" ").split(" ")));
+        arguments.remove(0);
+        ParseResult parsed = command.commandLine().getParseResult();
+        for (ArgSpec argument : new LinkedHashSet<>(parsed.matchedArgs())) { // one for each time it was given
             if (argument instanceof OptionSpec option && option.stringValues().isEmpty()) {
-                words.add(option.longestName());
+                arguments.add(option.longestName());
             }
             for (String value : argument.stringValues()) {
                 if (argument instanceof OptionSpec option) {
-                    words.add(option.longestName());
+                    arguments.add(option.longestName());
                     if (option.arity().max() == 0) {
                         continue;
                     }
                 }
-                words.add(isSecret(argument) ? MASK : shortened(HostOutputRedactor.of(value)));
+                arguments.add(isSecret(argument) ? MASK : truncate(HostOutputRedactor.of(value)));
             }
         }
-        return words;
+        return arguments;
     }
 
     /** Whether it is one that changes something, and is not only to show what it would change. */
-    static boolean change(CommandSpec command) {
+    static boolean isMutating(CommandSpec command) {
         OptionSpec dryRun = command.findOption("--dry-run");
         return dryRun != null && !Boolean.TRUE.equals(dryRun.getValue());
     }
@@ -50,7 +51,7 @@ final class RedactedCommandLine {
                 || (argument.userObject() instanceof Field field && field.isAnnotationPresent(Redacted.class));
     }
 
-    private static String shortened(String word) {
-        return word.length() <= WORD_MAX ? word : word.substring(0, WORD_MAX) + "...";
+    private static String truncate(String word) {
+        return word.length() <= ARGUMENT_CHARS_MAX ? word : word.substring(0, ARGUMENT_CHARS_MAX) + "...";
     }
 }

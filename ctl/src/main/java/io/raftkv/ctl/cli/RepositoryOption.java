@@ -28,15 +28,15 @@ import picocli.CommandLine.Option;
 public final class RepositoryOption {
     private static final String VARIABLE = "RAFTKVCTL_REPO";
     /** {@code user@host:path}, {@code host:/path}, and the same behind a scheme without slashes. */
-    private static final Pattern OF_OTHER_TOOLS =
+    private static final Pattern FOREIGN_SYNTAX =
             Pattern.compile("(?i)(?:s3|b2|gs|gcs|azure|rclone|rest|arn):(?!//).*|[a-z]:[\\\\/].*|\\\\.*");
 
     /** A remote of rclone, a host of scp, or a variable that no shell has replaced. */
-    private static final Pattern NO_PATH = Pattern.compile("[A-Za-z][A-Za-z0-9._]*:(?!//).*|\\$\\{?[A-Z_].*");
+    private static final Pattern NOT_A_PATH = Pattern.compile("[A-Za-z][A-Za-z0-9._]*:(?!//).*|\\$\\{?[A-Z_].*");
 
-    private static final Pattern IN_S3 =
+    private static final Pattern FOREIGN_S3_SYNTAX =
             Pattern.compile("(?i)(?:s3:(?:(https?://[^/]+)/|/)?|arn:aws[a-z-]*:s3:::)([^:]+)");
-    private static final Pattern AS_FOR_SCP = Pattern.compile(
+    private static final Pattern SCP_SYNTAX = Pattern.compile(
             "(?:s(?:ftp|cp|sh):(?!//))?([^/:@]+@[^/:@]+(?=:)|(?!s(?:ftp|cp|sh):)[^/:@]+(?=:/(?!/))):(.*)");
 
     @Option(
@@ -70,7 +70,7 @@ public final class RepositoryOption {
     }
 
     public static NamedRepository named(String typed, List<NamedRepository> known) {
-        String given = TildeExpander.text(ValueParsers.bare(typed));
+        String given = TildeExpander.text(ValueParsers.unquote(typed));
         Optional<NamedRepository> byName =
                 known.stream().filter(each -> each.name().equals(given)).findFirst();
         if (byName.isPresent()) {
@@ -96,17 +96,18 @@ public final class RepositoryOption {
         return byAddress
                 .map(each -> address.settings().isEmpty()
                         ? each
-                        : new NamedRepository(each.name(), address.over(each.address()), each.keyFile()))
+                        : new NamedRepository(each.name(), address.withDefaultsFrom(each.address()), each.keyFile()))
                 .orElseGet(() -> new NamedRepository(address.defaultName(), address, Optional.empty()));
     }
 
     /** What an operator typed; a path may be relative to the working directory. */
     public static RepositoryAddress address(String typed) {
-        String given = TildeExpander.text(ValueParsers.bare(typed));
-        if (OF_OTHER_TOOLS.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+        String given = TildeExpander.text(ValueParsers.unquote(typed));
+        if (FOREIGN_SYNTAX.matcher(given).matches() && !Files.exists(Path.of(given))) {
+            throw new CtlException(
+                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", suggestAddress(given));
         }
-        Matcher remote = AS_FOR_SCP.matcher(given);
+        Matcher remote = SCP_SYNTAX.matcher(given);
         if (remote.matches() && !Files.exists(Path.of(given))) {
             String path = remote.group(2);
             throw new CtlException(
@@ -114,8 +115,9 @@ public final class RepositoryOption {
                     "'" + given + "' is an scp-style path; a remote repository requires a URL",
                     SftpLocation.SCHEME + "://" + remote.group(1) + (path.startsWith("/") ? path : "/~/" + path));
         }
-        if (NO_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
-            throw new CtlException(ExitCode.USAGE, "'" + given + "' is not a valid repository address", ourForm(given));
+        if (NOT_A_PATH.matcher(given).matches() && !Files.exists(Path.of(given))) {
+            throw new CtlException(
+                    ExitCode.USAGE, "'" + given + "' is not a valid repository address", suggestAddress(given));
         }
         try {
             return new RepositoryAddress(given).absolute();
@@ -125,15 +127,15 @@ public final class RepositoryOption {
     }
 
     /** Whether it names a place that is not on this machine, in whichever way. */
-    public static boolean isElsewhere(String given) {
+    public static boolean isRemote(String given) {
         return given.contains("://")
-                || OF_OTHER_TOOLS.matcher(given).matches()
-                || AS_FOR_SCP.matcher(given).matches();
+                || FOREIGN_SYNTAX.matcher(given).matches()
+                || SCP_SYNTAX.matcher(given).matches();
     }
 
     /** As restic, rclone, the console of AWS and Windows write it: each would also be the name of a directory here. */
-    private static String ourForm(String given) {
-        Matcher s3 = IN_S3.matcher(given);
+    private static String suggestAddress(String given) {
+        Matcher s3 = FOREIGN_S3_SYNTAX.matcher(given);
         if (s3.matches()) {
             String place = "s3://" + s3.group(2).replaceAll("/+$", "");
             return s3.group(1) == null ? place : place + "?endpoint=" + s3.group(1);
@@ -180,7 +182,7 @@ public final class RepositoryOption {
                 SftpLocation place = SftpLocation.of(address, invocation.environment());
                 yield new SftpStorage(
                         place,
-                        shown(invocation, address),
+                        displayAddress(invocation, address),
                         invocation.hosts().fileServer(place.login()),
                         LocalArchiveCache.of(invocation.environment(), invocation.output()),
                         invocation.output());
@@ -189,7 +191,7 @@ public final class RepositoryOption {
                 S3ClassLoader.open(
                         address,
                         invocation.environment(),
-                        shown(invocation, address),
+                        displayAddress(invocation, address),
                         LocalArchiveCache.of(invocation.environment(), invocation.output()));
             default ->
                 throw new CtlException(
@@ -204,16 +206,16 @@ public final class RepositoryOption {
      *
      * @throws CtlException if a file that it names cannot be read
      */
-    public static RepositoryAddress lasting(Invocation invocation, RepositoryAddress address) {
+    public static RepositoryAddress selfContained(Invocation invocation, RepositoryAddress address) {
         return switch (address.scheme().orElse("")) {
-            case SftpLocation.SCHEME -> SftpLocation.lasting(address, invocation.environment());
-            case "s3" -> S3Address.lasting(address, invocation.environment());
+            case SftpLocation.SCHEME -> SftpLocation.selfContained(address, invocation.environment());
+            case "s3" -> S3Address.selfContained(address, invocation.environment());
             default -> address.absolute();
         };
     }
 
     /** As a shell takes it. Where the context file has the settings, the place alone is enough. */
-    private static String shown(Invocation invocation, RepositoryAddress address) {
+    private static String displayAddress(Invocation invocation, RepositoryAddress address) {
         boolean known = invocation.contextStore().repositories().stream()
                 .anyMatch(each -> each.address().equals(address));
         return known || address.settings().isEmpty() ? address.key() : "'" + address + "'";

@@ -9,13 +9,13 @@ import java.util.List;
 /** A backup that has to be made first. */
 public record RequiredBackup(NamedRepository location, String why) {
     /** The same plan with the backup in front. */
-    public Plan before(Plan plan) {
+    public Plan prependTo(Plan plan) {
         List<String> steps = new ArrayList<>(plan.steps());
         steps.add(0, "back up the cluster to " + location.name() + ": " + why);
         return new Plan(plan.title(), steps, plan.consequences());
     }
 
-    public void make(Invocation invocation) throws IOException {
-        RecentBackupOptions.make(invocation, location);
+    public void create(Invocation invocation) throws IOException {
+        RecentBackupOptions.createBackup(invocation, location);
     }
 }

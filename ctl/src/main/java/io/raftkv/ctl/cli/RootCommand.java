@@ -51,15 +51,15 @@ public final class RootCommand implements Runnable {
 
     public RootCommand(ExtensionRegistry registry, Map<String, String> environment, Console console) {
         this.registry = registry;
-        this.environment = withoutMarks(environment);
+        this.environment = unquoteVariables(environment);
         this.console = console;
     }
 
     /** A file of variables may have quotes and line ends of Windows, and Docker and systemd pass some of them on. */
-    private static Map<String, String> withoutMarks(Map<String, String> environment) {
+    private static Map<String, String> unquoteVariables(Map<String, String> environment) {
         Map<String, String> bare = new HashMap<>(environment);
         bare.replaceAll((name, text) ->
-                name.startsWith("RAFTKVCTL_") || name.equals("RAFTKV_AGENT") ? ValueParsers.bare(text) : text);
+                name.startsWith("RAFTKVCTL_") || name.equals("RAFTKV_AGENT") ? ValueParsers.unquote(text) : text);
         return bare;
     }
 
@@ -74,20 +74,20 @@ public final class RootCommand implements Runnable {
     void audit(CommandAudit command, Invocation invocation) {
         audit = command;
         audited = invocation;
-        audit.begun(invocation.known());
+        audit.recordStart(invocation.auditScope());
     }
 
     /** The command is over. */
-    public void ended(int exitCode) {
+    public void recordExit(int exitCode) {
         if (audit != null) {
-            audit.ended(audited.known(), exitCode);
+            audit.recordEnd(audited.auditScope(), exitCode);
         }
     }
 
     public Invocation invocation() {
         Verbosity verbosity =
                 options.quiet() ? Verbosity.QUIET : options.verbose() ? Verbosity.VERBOSE : Verbosity.NORMAL;
-        Output output = new Output(console, options.format(environment), verbosity, options.colours(environment));
+        Output output = new Output(console, options.format(environment), verbosity, options.useColor(environment));
         return new Invocation(registry, options, environment, output);
     }
 }

@@ -20,7 +20,7 @@ public final class StepProgress implements AutoCloseable {
             if (current == null) {
                 current = output.progress(name, totalBytes);
             }
-            current.reach(doneBytes);
+            current.advanceTo(doneBytes);
         };
     }
 

@@ -27,9 +27,9 @@ public record UpdateInventoryStep(
 
     /** A context that no file has, such as that of {@code --endpoints}, has nothing to change. */
     @Override
-    public boolean isProven() {
-        return stored().map(known -> known.nodes().containsAll(come)
-                        && known.nodes().stream().noneMatch(node -> gone.contains(node.id())))
+    public boolean isComplete() {
+        return stored().map(current -> current.nodes().containsAll(come)
+                        && current.nodes().stream().noneMatch(node -> gone.contains(node.id())))
                 .orElse(true);
     }
 
@@ -40,24 +40,24 @@ public record UpdateInventoryStep(
     }
 
     @Override
-    public void act(ProgressListener listener) {
-        change(come, gone);
+    public void execute(ProgressListener listener) {
+        update(come, gone);
     }
 
-    private void change(List<NodeEntry> added, List<String> removed) {
-        Context known = stored().orElseThrow();
-        List<NodeEntry> nodes = new ArrayList<>(known.nodes());
-        List<String> endpoints = new ArrayList<>(known.endpoints());
-        for (NodeEntry node : known.nodes()) {
+    private void update(List<NodeEntry> added, List<String> removed) {
+        Context current = stored().orElseThrow();
+        List<NodeEntry> nodes = new ArrayList<>(current.nodes());
+        List<String> endpoints = new ArrayList<>(current.endpoints());
+        for (NodeEntry node : current.nodes()) {
             if (removed.contains(node.id())) {
                 nodes.remove(node);
-                endpoints.removeIf(url -> isSame(url, node.http()));
+                endpoints.removeIf(url -> isSameEndpoint(url, node.http()));
             }
         }
         for (NodeEntry node : added) {
             nodes.removeIf(each -> each.id().equals(node.id()));
             nodes.add(node);
-            if (endpoints.stream().noneMatch(url -> isSame(url, node.http()))) {
+            if (endpoints.stream().noneMatch(url -> isSameEndpoint(url, node.http()))) {
                 endpoints.add(node.http());
             }
         }
@@ -67,18 +67,18 @@ public record UpdateInventoryStep(
         invocation
                 .contextStore()
                 .writable()
-                .with(known.withEndpoints(endpoints).withNodes(nodes))
+                .with(current.withEndpoints(endpoints).withNodes(nodes))
                 .save();
     }
 
-    private static boolean isSame(String url, String other) {
+    private static boolean isSameEndpoint(String url, String other) {
         return Endpoint.parse(url).equals(Endpoint.parse(other));
     }
 
     @Override
     public UndoResult undo(ProgressListener listener) {
         if (stored().isPresent()) {
-            change(List.of(), come.stream().map(NodeEntry::id).toList());
+            update(List.of(), come.stream().map(NodeEntry::id).toList());
         }
         return gone.isEmpty()
                 ? UndoResult.UNDONE

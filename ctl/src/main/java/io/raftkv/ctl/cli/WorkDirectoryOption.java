@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** Where the copy is made. */
 public final class WorkDirectoryOption {
-    private static final Path LARGE_FILES = Path.of("/var/tmp");
+    private static final Path DEFAULT_DIRECTORY = Path.of("/var/tmp");
 
     @Option(
             names = "--work-dir",
@@ -20,7 +20,7 @@ public final class WorkDirectoryOption {
 
     public Path choose(Invocation invocation) {
         String variable = invocation.environment().getOrDefault("TMPDIR", "");
-        Path path = directory != null ? directory : variable.isBlank() ? LARGE_FILES : Path.of(variable);
+        Path path = directory != null ? directory : variable.isBlank() ? DEFAULT_DIRECTORY : Path.of(variable);
         if (!Files.isDirectory(path)) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no directory " + path, "--work-dir DIR");
         }

@@ -34,7 +34,7 @@ final class BackupLocationParsingTest {
         "\\\\server\\backups, mount the share",
         "ops@host:/srv/x, sftp://ops@host/srv/x"
     })
-    void shouldNameTheFormThatWorks(String typed, String works) {
+    void shouldSuggestValidAddressSyntax(String typed, String works) {
         assertThatThrownBy(() -> RepositoryOption.address(typed))
                 .asInstanceOf(InstanceOfAssertFactories.type(CtlException.class))
                 .satisfies(refused -> assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE))
@@ -42,13 +42,13 @@ final class BackupLocationParsingTest {
     }
 
     @Test
-    void shouldTakeBlanksAroundAnAddressForWhatTheyAre() {
+    void shouldStripWhitespaceAndQuotesFromAddress() {
         assertThat(RepositoryOption.address(" s3://bucket/x ").text()).isEqualTo("s3://bucket/x");
         assertThat(RepositoryOption.address("\"/srv/x\"\r").text()).isEqualTo("/srv/x");
     }
 
     @Test
-    void shouldPutTheHomeDirectoryInThePlaceOfATilde() throws Exception {
+    void shouldExpandTildeToHomeDirectory() throws Exception {
         String real = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
 
         assertThat(TildeExpander.of("~/no such directory/x")).isEqualTo(Path.of(real, "no such directory/x"));
@@ -57,7 +57,7 @@ final class BackupLocationParsingTest {
     }
 
     @Test
-    void shouldNotWriteABackupToAFileThatIsMeantAsSomethingElse() throws Exception {
+    void shouldRejectTargetThatIsNotMeantAsAFile() throws Exception {
         CtlRun.with(home).run("repo", "init", home.resolve("repo").toString(), "--name", "main");
 
         for (String target : new String[] {"main", "s3://bucket/x", "s3:bucket/x", "ops@host:x.tar.gz"}) {

@@ -24,14 +24,14 @@ final class BearerTokenTest {
                 "\"bearer  x.y.z\"\r\n",
                 "Authorization: Bearer x.y.z"
             })
-    void shouldFindTheSecretAlone(String text) {
-        assertThat(BearerToken.in(text)).hasValue("x.y.z");
+    void shouldExtractBareToken(String text) {
+        assertThat(BearerToken.parse(text)).hasValue("x.y.z");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "''", "\"x.y.z", "x y", "x\ny", "größe"})
-    void shouldRefuseWhatIsNotOneToken(String text) {
-        assertThat(BearerToken.in(text)).isEmpty();
+    void shouldRejectTextThatIsNotASingleToken(String text) {
+        assertThat(BearerToken.parse(text)).isEmpty();
     }
 
     @Test
@@ -48,11 +48,11 @@ final class BearerTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TOKEN=x.y.z", "# billing\nexport RAFTKVCTL_TOKEN=\"x.y.z\"\n"})
-    void shouldNameAnAssignmentWithoutPrintingIt(String text) {
-        assertThatThrownBy(() -> BearerToken.in(text, "the file"))
+    void shouldRejectVariableAssignmentWithoutPrintingIt(String text) {
+        assertThatThrownBy(() -> BearerToken.parse(text, "the file"))
                 .hasMessageContaining("NAME=VALUE")
                 .hasMessageNotContaining("x.y.z");
-        assertThat(BearerToken.in("cGFkZA==\n", "the file")).isEqualTo("cGFkZA==");
+        assertThat(BearerToken.parse("cGFkZA==\n", "the file")).isEqualTo("cGFkZA==");
     }
 
     @Test

@@ -17,7 +17,7 @@ final class CommandEntryGoldenTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/audit-v1/audit.log");
 
     @Test
-    void shouldReadAndWriteWhatVersionOneWrote() throws IOException {
+    void shouldRoundTripVersionOneEntries() throws IOException {
         List<CommandAuditEntry> entries = new ArrayList<>();
         for (String line : Files.readAllLines(GOLDEN)) {
             CommandAuditEntry entry = Json.mapper().readValue(line, CommandAuditEntry.class);

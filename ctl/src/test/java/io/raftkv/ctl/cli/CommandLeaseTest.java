@@ -43,7 +43,7 @@ final class CommandLeaseTest {
                 "leader transfer --to node2",
                 "join node4 node4:7000 --yes --no-wait"
             })
-    void shouldNotChangeWhatSomebodyElseIsChanging(String line) {
+    void shouldRefuseChangeWhileAnotherOperationHoldsLease(String line) {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
 
         CtlRun run = run(line);
@@ -61,7 +61,7 @@ final class CommandLeaseTest {
                 "leader transfer --to node2",
                 "join node4 node4:7000 --yes --no-wait"
             })
-    void shouldGiveTheLeaseBackAfterTheChange(String line) {
+    void shouldReleaseLeaseAfterChange(String line) {
         assertThat(run(line).code()).isEqualTo(ExitCode.OK);
 
         assertThat(changes()).hasSize(1);
@@ -69,13 +69,13 @@ final class CommandLeaseTest {
     }
 
     @Test
-    void shouldGiveTheLeaseBackAfterAFailure() {
+    void shouldReleaseLeaseAfterFailure() {
         assertThat(run("promote nobody --yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(cluster.lease().isHeld()).isFalse();
     }
 
     @Test
-    void shouldWorkWithAgentsThatKnowNoLeases() {
+    void shouldWorkWithAgentsWithoutLeaseSupport() {
         cluster.lease().unknown();
         assertThat(run("remove node3 --yes").code()).isEqualTo(ExitCode.OK);
     }

@@ -27,7 +27,7 @@ final class ConfirmationTest {
 
     /** Some names to confirm are the ids of clusters, which other programs print in capitals. */
     @Test
-    void shouldTakeTheIdOfAClusterInCapitalsAndEveryOtherNameAsItIs() throws Exception {
+    void shouldIgnoreCaseOnlyForClusterIds() throws Exception {
         assertThat(put(CLUSTER, CLUSTER.toUpperCase(Locale.ROOT))).isEqualTo(ExitCode.OK);
         assertThat(put("prod", "prod")).isEqualTo(ExitCode.OK);
         assertThat(put("prod", "PROD")).isEqualTo(ExitCode.CONFIRMATION_NEEDED);

@@ -49,10 +49,10 @@ final class OperationLeaseGuardTest {
     private final TreeSet<String> marks = new TreeSet<>();
     private final List<Runnable> actions = new ArrayList<>();
     private Runnable ready = () -> {};
-    private LeasePolicy cover = LeasePolicy.WHOLE;
+    private LeasePolicy cover = LeasePolicy.ALL_STEPS;
     private FakeCluster cluster;
     private Invocation invocation;
-    private OperationRunner operations;
+    private OperationRunner operationRunner;
 
     @BeforeEach
     void start() throws IOException {
@@ -75,11 +75,11 @@ final class OperationLeaseGuardTest {
                 new GlobalOptions(),
                 Map.of("RAFTKVCTL_ENDPOINTS", cluster.endpoints(), "XDG_STATE_HOME", home.toString()),
                 new Output(console, OutputFormat.TABLE, Verbosity.NORMAL, false));
-        operations = new OperationRunner(invocation);
+        operationRunner = new OperationRunner(invocation);
     }
 
     @Test
-    void shouldHoldTheLeaseOverAllStepsUnderItsIdAndGiveItBack() throws IOException {
+    void shouldHoldLeaseUnderOperationIdForAllStepsAndReleaseIt() throws IOException {
         List<String> holding = new ArrayList<>();
         step(() -> holding.add(cluster.lease().holder().operation()));
         step(() -> invocation.client().transfer(Optional.of("node2")));
@@ -92,7 +92,7 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
-    void shouldNotBeginWhileSomebodyElseHoldsTheLease() throws IOException {
+    void shouldNotStartWhileAnotherOperationHoldsLease() throws IOException {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
         step(() -> {});
 
@@ -101,12 +101,12 @@ final class OperationLeaseGuardTest {
                 .extracting(e -> ((CtlException) e).exitCode())
                 .isEqualTo(ExitCode.LOCKED);
 
-        assertThat(operations.store().list()).isEmpty();
+        assertThat(operationRunner.store().list()).isEmpty();
         assertThat(marks).isEmpty();
     }
 
     @Test
-    void shouldStopBetweenTwoStepsWhenTheLeaseWasTakenAndGoOnLater() throws IOException {
+    void shouldStopResumablyBetweenStepsWhenLeaseIsLost() throws IOException {
         step(() -> cluster.lease().heldBy("bob@ops2 pid 3", "remove node3"));
         step(() -> {});
 
@@ -125,7 +125,7 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
-    void shouldGoOnAtOnceWithTheLeaseThatAKilledProcessLeft() throws IOException {
+    void shouldResumeImmediatelyWithLeaseOfKilledProcess() throws IOException {
         step(() -> {});
         step(() -> {
             throw new Killed();
@@ -145,7 +145,7 @@ final class OperationLeaseGuardTest {
 
     /** Killed before its first step had any effect: nothing is to be taken back but the lease. */
     @Test
-    void shouldGiveBackWhatAKilledProcessLeftWhenItIsAborted() throws IOException {
+    void shouldReleaseLeaseOfKilledProcessOnAbort() throws IOException {
         step(() -> {});
         ready = () -> {
             throw new Killed();
@@ -156,8 +156,8 @@ final class OperationLeaseGuardTest {
         cluster.lease().heldBy(self + " pid 1", "Change everything (operation 9f2c)");
         process();
 
-        try (LockedOperation open = operations.store().open(ID, message -> {})) {
-            operations.abort(new Kind(), open);
+        try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
+            operationRunner.abort(new Kind(), open);
         }
 
         assertThat(state()).isEqualTo(OperationState.ABORTED);
@@ -166,8 +166,8 @@ final class OperationLeaseGuardTest {
         // The abort itself was killed when it was over but for the lease.
         cluster.lease().heldBy(self + " pid 2", "Change everything (operation 9f2c)");
         process();
-        try (LockedOperation open = operations.store().open(ID, message -> {})) {
-            operations.abort(new Kind(), open);
+        try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
+            operationRunner.abort(new Kind(), open);
         }
         assertThat(cluster.lease().isHeld()).isFalse();
     }
@@ -188,7 +188,7 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
-    void shouldSayThatThereIsNoLeaseWhereTheClusterIsLost() throws IOException {
+    void shouldWarnAndRunWithoutLeaseWhenClusterIsDown() throws IOException {
         cover = new LeasePolicy(step -> true, true, true);
         cluster.close();
         step(() -> {});
@@ -202,7 +202,7 @@ final class OperationLeaseGuardTest {
 
     /** Its nodes are stopped or started in the middle: without a majority nobody could renew the lease. */
     @Test
-    void shouldGoOnWithoutTheLeaseOfAClusterThatStandsStill() throws IOException {
+    void shouldContinueWithoutLeaseWhenClusterStops() throws IOException {
         cover = new LeasePolicy(step -> true, true, true);
         step(cluster::close);
         step(() -> {});
@@ -214,7 +214,7 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
-    void shouldNotBeginWithoutALeaseWhatIsForALivingCluster() {
+    void shouldNotStartWithoutLeaseWhenRunningClusterIsRequired() {
         cluster.close();
         step(() -> {});
 
@@ -223,7 +223,7 @@ final class OperationLeaseGuardTest {
     }
 
     @Test
-    void shouldHoldTheLeaseOnlyWhileThereIsAClusterThatGaveIt() throws IOException {
+    void shouldHoldLeaseOnlyWhileGrantingClusterExists() throws IOException {
         cover = new LeasePolicy(step -> step != 2, true, false);
         List<Long> numbers = new ArrayList<>();
         step(() -> numbers.add(cluster.lease().number()));
@@ -244,17 +244,17 @@ final class OperationLeaseGuardTest {
     }
 
     private Operation carryOut() throws IOException {
-        return operations.carryOut(new Kind(), procedure(), ID);
+        return operationRunner.execute(new Kind(), procedure(), ID);
     }
 
     private void resume() throws IOException {
-        try (LockedOperation open = operations.store().open(ID, message -> {})) {
-            operations.resume(new Kind(), open);
+        try (LockedOperation open = operationRunner.store().open(ID, message -> {})) {
+            operationRunner.resume(new Kind(), open);
         }
     }
 
     private OperationState state() throws IOException {
-        return operations.store().read(ID).state();
+        return operationRunner.store().read(ID).state();
     }
 
     private Procedure procedure() {
@@ -287,7 +287,7 @@ final class OperationLeaseGuardTest {
         }
 
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return marks.contains(name);
         }
 
@@ -297,7 +297,7 @@ final class OperationLeaseGuardTest {
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             actions.get(action).run();
             marks.add(name);
         }

@@ -41,7 +41,7 @@ final class OperationProgressTest {
     private static void story(OperationProgress progress) {
         progress.started(1, "stop node2");
         progress.done(1, "stop node2");
-        progress.found(2, "move data");
+        progress.alreadyDone(2, "move data");
         progress.started(3, "start node2");
         progress.failed(3, "start node2");
         progress.started(3, "start node2");
@@ -51,7 +51,7 @@ final class OperationProgressTest {
     }
 
     @Test
-    void shouldLeaveOnePlainLineForEachStepOffATerminal() {
+    void shouldPrintOnePlainLinePerStepWithoutTerminal() {
         tell(false, Verbosity.NORMAL, OperationProgressTest::story);
 
         assertThat(said()).isEqualTo("""
@@ -72,7 +72,7 @@ final class OperationProgressTest {
     }
 
     @Test
-    void shouldMoveByItselfWhereSomebodyLooksAndTakeTheMovingLineAway() {
+    void shouldAnimateAndClearProgressLineOnTerminal() {
         tell(true, Verbosity.NORMAL, progress -> {
             progress.started(1, "stop node2").note("waiting for systemd");
             Await.until(() -> said().contains("stop node2  ") && said().contains("waiting for systemd"));
@@ -87,7 +87,7 @@ final class OperationProgressTest {
     }
 
     @Test
-    void shouldShowBytesOfAStepThatCountsThemAndStartAgainWhenItDoes() {
+    void shouldShowByteProgressAndResetItWhenStepRestarts() {
         tell(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(0, 1000);
@@ -110,12 +110,12 @@ final class OperationProgressTest {
 
     /** A proof may have to read a large data directory on a host. */
     @Test
-    void shouldMoveWhileAProofIsAsked() {
+    void shouldAnimateWhileCheckingStepStatus() {
         tell(true, Verbosity.NORMAL, progress -> {
-            progress.examined(1, "stop node2");
+            progress.checking(1, "stop node2");
             Await.until(() ->
                     said().contains("stop node2  ") && said().contains("checking the step's status and preconditions"));
-            progress.found(1, "stop node2");
+            progress.alreadyDone(1, "stop node2");
         });
 
         assertThat(said()).endsWith("\r✓ stop node2  (already done)\n");
@@ -123,7 +123,7 @@ final class OperationProgressTest {
 
     /** Unpacking and hashing take minutes, and a full bar says that nothing happens. */
     @Test
-    void shouldGoOnMovingAfterTheLastByte() {
+    void shouldKeepAnimatingAfterLastByte() {
         tell(true, Verbosity.NORMAL, progress -> {
             ProgressListener listener = progress.started(1, "copy");
             listener.bytes(1000, 1000);

@@ -19,7 +19,7 @@ final class LabAccessIT {
     private Path directory;
 
     @Test
-    void shouldCloseRotateEverythingAndOpenWhileAClientWrites() throws Exception {
+    void shouldSecureRotateCredentialsAndUnsecureWhileClientWrites() throws Exception {
         try (Lab lab = Lab.upBare(4)) {
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
             String agent = Lab.built("raftkv-agent_*_amd64.deb").toString();
@@ -33,11 +33,11 @@ final class LabAccessIT {
                 operator.succeed("access", "close", "--anyway", "--yes");
                 assertThat(lab.require("exec", "lan", "curl", "-sk", "https://node2:8080/keys"))
                         .contains("UNAUTHENTICATED");
-                shouldGiveAndTakeBackOnePrefix(operator);
+                shouldGrantAndRevokePrefixAccess(operator);
                 shouldRenewWithoutARestart(operator);
                 operator.succeed("tls", "renew", "--new-ca", "--yes");
                 operator.succeed("access", "rotate", "--finish", "--yes");
-                shouldGiveANewMachineWhatItNeeds(operator);
+                shouldProvisionCredentialsOnJoiningHost(operator);
                 operator.succeed("access", "open", "--yes");
             } finally {
                 over.set(true);
@@ -50,7 +50,7 @@ final class LabAccessIT {
     }
 
     @Test
-    void shouldCloseASingleNodeAsItsWarningSaysWithoutAContext() throws Exception {
+    void shouldSecureSingleNodeWithoutContextAsItsWarningSuggests() throws Exception {
         try (Lab lab = Lab.upBare(1)) {
             lab.require(
                     "push",
@@ -83,7 +83,7 @@ final class LabAccessIT {
         return keys;
     }
 
-    private void shouldGiveAndTakeBackOnePrefix(LabOperator operator) throws Exception {
+    private void shouldGrantAndRevokePrefixAccess(LabOperator operator) throws Exception {
         Path file = directory.resolve("reader.token");
         String reader = "--token-file=" + file;
         operator.succeed("token", "create", "reader", "--read", "written/", "--out", file.toString());
@@ -102,7 +102,7 @@ final class LabAccessIT {
         assertThat(operator.lab().require("exec", "node2", process)).isEqualTo(before);
     }
 
-    private static void shouldGiveANewMachineWhatItNeeds(LabOperator operator) throws Exception {
+    private static void shouldProvisionCredentialsOnJoiningHost(LabOperator operator) throws Exception {
         operator.killBehind("node4: configure it", "join", "node4", "node4", "--install", "--yes");
         operator.succeed("op", "abort", operator.unfinished(), "--yes");
         assertThat(operator.lab().require("exec", "node4", "ls " + TLS)).doesNotContain("node.pem");

@@ -41,7 +41,7 @@ final class LabBackupIT {
     }
 
     @Test
-    void shouldBackUpAStoppedHostOverSshAndTryIt() throws Exception {
+    void shouldBackUpStoppedNodeOverSshAndDrillBackup() throws Exception {
         Path archive = directory.resolve("offline.tar.gz");
         operator.end(ExitCode.LOCKED, "backup", "create", "--offline", "--node", "node3", archive.toString());
         // Without one, nobody could tell what in its log is committed.
@@ -71,7 +71,7 @@ final class LabBackupIT {
     }
 
     @Test
-    void shouldSayInTheJournalWhyABackupFailed() throws Exception {
+    void shouldLogBackupFailureToSystemdJournal() throws Exception {
         install();
         ops("mv " + REPOSITORY + " /srv/unmounted");
         try {
@@ -92,7 +92,7 @@ final class LabBackupIT {
 
     /** The lines of deployment.md, by somebody who may use sudo: what root's timer writes, that user can read. */
     @Test
-    void shouldServeAnOrdinaryUserFromTheFirstDay() throws Exception {
+    void shouldWorkForNonRootUserFromInitialSetup() throws Exception {
         asUser("raftkvctl context add lab --endpoints http://node1:8080,http://node2:8080,http://node3:8080");
         asUser("sudo install -d -o \"$USER\" /backup/raftkv && raftkvctl repo init /backup/raftkv --name first");
         asUser("sudo --preserve-env=HOME raftkvctl backup schedule install --repo first --keep-last 3 --yes");

@@ -61,7 +61,7 @@ final class LabCommandsIT {
     }
 
     @Test
-    void shouldGoOnWithARestartThatWasKilled() throws Exception {
+    void shouldResumeKilledRestart() throws Exception {
         List<String> boots = boots();
 
         killRestartBehind(": stop ");
@@ -74,7 +74,7 @@ final class LabCommandsIT {
     }
 
     @Test
-    void shouldTakeBackARestartThatWasKilled() throws Exception {
+    void shouldRollBackKilledRestart() throws Exception {
         killRestartBehind(": stop ");
         String id = operator.unfinished();
         operator.succeed("op", "abort", id, "--yes", "--timeout", "2m");
@@ -85,7 +85,7 @@ final class LabCommandsIT {
 
     /** systemd starts it again and again, so it never counts as down. */
     @Test
-    void shouldSayWhyANodeCannotBeBroughtBack() throws Exception {
+    void shouldReportWhyNodeFailsToRestart() throws Exception {
         String file = "/etc/raftkv/config.yaml";
         lab.require("exec", "node3", "cp " + file + " /root/good && echo 'no_such_key: 1' >>" + file);
         String id;
@@ -107,7 +107,7 @@ final class LabCommandsIT {
     }
 
     @Test
-    void shouldDrainANodeAndTakeItBack() throws Exception {
+    void shouldDrainAndUndrainNode() throws Exception {
         String leader = operator.succeed("leader", "show", "-o", "name").strip();
 
         operator.succeed("node", "drain", leader, "--yes");
@@ -137,7 +137,7 @@ final class LabCommandsIT {
     }
 
     @Test
-    void shouldRefuseASecondProcedureAndLetALeaseBeBroken() throws Exception {
+    void shouldRefuseConcurrentOperationUntilLeaseIsBroken() throws Exception {
         String leader = operator.succeed("leader", "show", "-o", "name").strip();
         lab.require(
                 "exec",
@@ -154,7 +154,7 @@ final class LabCommandsIT {
     }
 
     @Test
-    void shouldGiveEachTroubleItsOwnExitCode() throws Exception {
+    void shouldUseDistinctExitCodeForEachFailure() throws Exception {
         lab.require("crash", "node3");
         try {
             ends(ExitCode.UNREACHABLE, operator, "node", "start", "node3");

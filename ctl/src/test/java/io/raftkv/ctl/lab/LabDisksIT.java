@@ -102,7 +102,7 @@ final class LabDisksIT {
     }
 
     @Test
-    void shouldStillExportEveryKeyOfALoneNodeWhoseFilesWereDeleted() throws Exception {
+    void shouldExportAllKeysFromSingleNodeWhoseFilesWereDeleted() throws Exception {
         try (Lab lab = Lab.upBare(1)) {
             lab.require("install");
             LabOperator operator = new LabOperator(lab, directory, lab.sshConfiguration());
@@ -121,7 +121,7 @@ final class LabDisksIT {
     }
 
     @Test
-    void shouldGoOnWritingWithoutHelpWhenTheLeadersDiskIsFull() throws Exception {
+    void shouldResumeWritesAutomaticallyWhenLeaderDiskIsFull() throws Exception {
         try (Lab lab = Lab.upWithDisks()) {
             LabOperator.of(lab, directory);
             String full = leader(lab);
@@ -142,7 +142,7 @@ final class LabDisksIT {
     }
 
     @Test
-    void shouldNameTheDropInForDataThatLiesElsewhere() throws Exception {
+    void shouldSuggestSystemdDropInForRelocatedDataDirectory() throws Exception {
         try (Lab lab = Lab.up()) {
             LabOperator operator = LabOperator.of(lab, directory);
             String move = "systemctl stop raftkv && mv /var/lib/raftkv /srv/raftkv && ";

@@ -110,7 +110,7 @@ final class LabIT {
     }
 
     @Test
-    void shouldReadAndWriteWhatOnlyRootMay() throws Exception {
+    void shouldReadAndWriteRootOnlyFiles() throws Exception {
         String configuration =
                 new String(host("node1").read("/etc/raftkv/config.yaml", 1 << 16), StandardCharsets.UTF_8);
         assertThat(configuration).contains("node_id: node1");
@@ -129,7 +129,7 @@ final class LabIT {
     }
 
     @Test
-    void shouldSayThatADiskIsFull() throws Exception {
+    void shouldReportFullDisk() throws Exception {
         Path big = Files.write(directory.resolve("big"), new byte[4 << 20]);
         lab.require("disk", "node2", "fill", "1024");
         try {
@@ -143,7 +143,7 @@ final class LabIT {
     }
 
     @Test
-    void shouldSayThatSudoIsRefused() throws Exception {
+    void shouldReportSudoRefusal() throws Exception {
         Path guest = lab.sshConfiguration(directory, "guest", "", "");
         try (Hosts asGuest = hosts(guest)) {
             assertProblem(
@@ -165,7 +165,7 @@ final class LabIT {
     }
 
     @Test
-    void shouldNotComeInWithAWrongKey() throws Exception {
+    void shouldFailAuthenticationWithWrongKey() throws Exception {
         Path key = directory.resolve("stranger");
         new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString())
                 .start()
@@ -178,7 +178,7 @@ final class LabIT {
     }
 
     @Test
-    void shouldSayThatAHostIsDownAndFindItAgain() throws Exception {
+    void shouldReportUnreachableHostAndReconnectAfterBoot() throws Exception {
         host("node3").run(HostCommand.of("true"));
         lab.require("crash", "node3");
         try {
@@ -191,13 +191,13 @@ final class LabIT {
     }
 
     @Test
-    void shouldNotHangWithAHostThatHangs() throws Exception {
+    void shouldTimeOutOnHungHost() throws Exception {
         host("node2").run(HostCommand.of("true"));
         lab.require("freeze", "node2");
         try {
             assertProblem(
                     HostProblem.HOST_TIMEOUT,
-                    () -> host("node2").run(HostCommand.of("true").within(Duration.ofSeconds(2))));
+                    () -> host("node2").run(HostCommand.of("true").withTimeout(Duration.ofSeconds(2))));
             assertProblem(HostProblem.HOST_UNREACHABLE, () -> host("node2").run(HostCommand.of("true")));
         } finally {
             lab.require("freeze", "node2", "off");

@@ -56,7 +56,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(1)
-    void shouldMakeAClusterOfBareMachines() throws Exception {
+    void shouldCreateClusterOnFreshHosts() throws Exception {
         operator.succeed(
                 "cluster", "create", "node1", "node2", "node3", "--name", "lab", "--package", agentPackage(), "--yes");
 
@@ -66,7 +66,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(2)
-    void shouldGoOnWithAJoinThatWasKilledAndShowNoSecret() throws Exception {
+    void shouldResumeKilledJoinWithoutLeakingSecrets() throws Exception {
         for (String node : LabOperator.NODES) {
             on(node, "echo RAFTKV_JWT_SECRET=" + SECRET + " >>/etc/raftkv/raftkv.env");
         }
@@ -87,7 +87,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(3)
-    void shouldWipeANodeAndKeepItsData() throws Exception {
+    void shouldWipeNodeAndSetItsDataAside() throws Exception {
         operator.succeed("remove", "node4", "--wipe", "--yes");
 
         assertThat(operator.succeed("status")).contains("HEALTHY", "voters 3").doesNotContain("node4");
@@ -97,7 +97,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(4)
-    void shouldLetANodeBeginAnewThatLostItsDisk() throws Exception {
+    void shouldRebuildNodeAfterDiskLoss() throws Exception {
         on("node1", "systemctl stop raftkv && rm -rf /var/lib/raftkv");
 
         operator.succeed("replace", "node1", "--yes");
@@ -108,7 +108,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(5)
-    void shouldPutAnotherMachineInThePlaceOfADeadOne() throws Exception {
+    void shouldReplaceDeadHostWithNewHost() throws Exception {
         lab.require("crash", "node2");
 
         String shown = operator.end(ExitCode.PARTIAL, "replace", "node2", "node4", "node4", "--wipe", "--yes");
@@ -119,7 +119,7 @@ final class LabMembershipIT {
 
     @Test
     @Order(6)
-    void shouldDestroyAClusterOnlyByItsNameAndDeleteNothing() throws Exception {
+    void shouldRequireNameToDestroyClusterAndKeepItsData() throws Exception {
         operator.end(ExitCode.CONFIRMATION_NEEDED, "cluster", "destroy", "--yes");
 
         operator.succeed("cluster", "destroy", "--confirm", "lab");

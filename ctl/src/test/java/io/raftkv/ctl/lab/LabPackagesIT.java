@@ -123,7 +123,7 @@ final class LabPackagesIT {
 
     /** As one does that reboots. Else ssh would wait for ever, and the test above with it. */
     @Test
-    void shouldEndAConnectionThatTheHostHasClosed(@TempDir Path directory) throws Exception {
+    void shouldCloseConnectionWhenHostClosesIt(@TempDir Path directory) throws Exception {
         Process connection = lab.start(directory.resolve("answer"), "connect", "node1", "8080");
         try {
             connection.getOutputStream().write("GET /ready HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -138,7 +138,7 @@ final class LabPackagesIT {
     }
 
     @Test
-    void shouldUpdateWithoutAQuestionAndLeaveTheConfigurationAndAStoppedServiceAlone() throws Exception {
+    void shouldUpdateWithoutPromptingChangingConfigOrStartingStoppedService() throws Exception {
         on("node3", "echo '# mine' | sudo tee -a /etc/raftkv/config.yaml");
         on("node3", """
             sudo rm -rf next && sudo dpkg-deb --raw-extract /root/%s next &&
@@ -165,7 +165,7 @@ final class LabPackagesIT {
 
     /** As Ansible does it, or apt at night. */
     @Test
-    void shouldRestartOneAfterAnotherWhenAllAreUpdatedInTheSameMinute() throws Exception {
+    void shouldRestartSequentiallyWhenAllNodesAreUpdatedConcurrently() throws Exception {
         List<String> boots = new ArrayList<>();
         List<Callable<String>> updates = new ArrayList<>();
         for (String node : LabOperator.NODES) {
@@ -227,7 +227,7 @@ final class LabPackagesIT {
     }
 
     @Test
-    void shouldServeTheDataThatAPurgeLeft() throws Exception {
+    void shouldKeepDataAcrossPurgeAndReinstall() throws Exception {
         String data = "sudo sh -c 'stat --format=%i /var/lib/raftkv/*.wal'";
         String before = on("node2", data);
         on("node2", "sudo cp /etc/raftkv/config.yaml . && sudo apt-get remove --yes raftkv-agent");
@@ -244,7 +244,7 @@ final class LabPackagesIT {
 
     /** As an old runbook says: the new program is one file, and so is the way back. */
     @Test
-    void shouldStartTheSingleFileThatWasCopiedInFrontOfThePackage() throws Exception {
+    void shouldPreferStandaloneBinaryOverPackagedBinary() throws Exception {
         lab.require(
                 "push", "node1", Lab.PROJECT.resolve("packaging/target/kvstore").toString(), "/home/deploy");
         on("node1", "sudo systemctl stop raftkv && sudo cp kvstore /usr/local/bin/ && sudo systemctl start raftkv");

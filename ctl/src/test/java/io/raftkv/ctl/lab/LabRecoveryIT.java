@@ -36,7 +36,7 @@ final class LabRecoveryIT {
     }
 
     @Test
-    void shouldGoOnFromTheLastHostFenceTheOthersAndTakeThemBackAsNew() throws Exception {
+    void shouldRecoverFromLastNodeThenFenceAndReplaceOthers() throws Exception {
         LabOperator operator = LabOperator.of(lab, directory);
         lab.require(
                 "exec",

@@ -45,7 +45,7 @@ final class LabRestoreIT {
     }
 
     @Test
-    void shouldRestoreAClusterAndKeepWhatItReplaces() throws Exception {
+    void shouldRestoreClusterAndKeepPreviousData() throws Exception {
         operator.succeed(restore());
 
         operator.awaitHealthy();
@@ -73,7 +73,7 @@ final class LabRestoreIT {
     }
 
     @Test
-    void shouldGoOnWithARestoreThatWasKilledAndTakeBackAnother() throws Exception {
+    void shouldResumeOrRollBackKilledRestore() throws Exception {
         killBehindTheSwap();
         operator.succeed("op", "resume", operator.unfinished());
         assertThat(operator.keys()).containsExactly("kept");
@@ -88,7 +88,7 @@ final class LabRestoreIT {
     }
 
     @Test
-    void shouldGoOnWithoutAHostThatIsDown() throws Exception {
+    void shouldRestoreWithoutUnreachableHost() throws Exception {
         lab.require("crash", "node3");
         try {
             assertThat(operator.end(ExitCode.UNREACHABLE, restore())).contains("--without node3");
@@ -103,7 +103,7 @@ final class LabRestoreIT {
     }
 
     @Test
-    void shouldNotTearAMemberOutOfALivingCluster() throws Exception {
+    void shouldRefuseToRestoreOneMemberOfRunningCluster() throws Exception {
         assertThat(operator.end(ExitCode.REFUSED, restore("--node", "node1")))
                 .contains("there will be two clusters", "raftkvctl replace node1");
         assertThat(operator.keys()).containsExactly("kept", "later");
@@ -111,7 +111,7 @@ final class LabRestoreIT {
 
     /** The quickest way back to serving clients: one node now, the others as soon as there is time. */
     @Test
-    void shouldRestoreOneNodeOfAClusterThatStandsStill() throws Exception {
+    void shouldRestoreOneNodeOfStoppedCluster() throws Exception {
         for (String node : LabOperator.NODES) {
             lab.require("exec", node, "systemctl stop raftkv");
         }

@@ -17,7 +17,7 @@ final class LabSecretRotationIT {
     private Path directory;
 
     @Test
-    void shouldChangeTheSecretInThreeRoundsAndRefuseShortCuts() throws Exception {
+    void shouldRotateSecretInThreePhasesAndRejectShortcuts() throws Exception {
         try (Lab lab = Lab.up()) {
             LabOperator operator = LabOperator.of(lab, directory);
             secrets(lab, OLD, "");

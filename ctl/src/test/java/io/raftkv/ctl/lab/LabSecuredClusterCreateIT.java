@@ -61,7 +61,7 @@ final class LabSecuredClusterCreateIT {
 
     @Test
     @Order(2)
-    void shouldMakeAClusterThatIsClosedFromItsFirstStartOnAndLetItGrow() throws Exception {
+    void shouldCreateClusterSecuredFromFirstStartAndAddNode() throws Exception {
         operator.killBehind(
                 "start node1", create(agent, "node1 node2 --name lab --access closed --tls-name kv.example.com"));
         String shown = operator.succeed("op", "resume", operator.unfinished(), "--yes");
@@ -91,7 +91,7 @@ final class LabSecuredClusterCreateIT {
 
     @Test
     @Order(3)
-    void shouldTrustNoCaOfAnEarlierClusterAndPutItBackInARollback() throws Exception {
+    void shouldNotTrustPreviousClustersCaAndRestoreItOnRollback() throws Exception {
         operator.succeed("cluster", "destroy", "--confirm", "lab");
         String files = "cd /etc/raftkv; ls -A tls; cat tls/*.pem config.yaml | sha256sum";
         String before = on("node1", files);
@@ -106,7 +106,7 @@ final class LabSecuredClusterCreateIT {
 
     @Test
     @Order(4)
-    void shouldCreateClosedAndOpenClustersUnderTheNameOfADestroyedOne() throws Exception {
+    void shouldReuseDestroyedClusterNameForSecuredAndUnsecuredClusters() throws Exception {
         operator.succeed("context", "remove", "lab");
         assertThat(operator.succeed(create(agent, "node1 --name lab")))
                 .contains("will be unsecured", "--access secured");

@@ -41,7 +41,7 @@ final class LabUpgradeIT {
     }
 
     @Test
-    void shouldInstallThePackageOnEachNodeAndGoBackToTheOneBefore() throws Exception {
+    void shouldUpgradePackageOnEachNodeAndRollBack() throws Exception {
         String before = onEach(VERSION);
         lab.require("exec", "node2", "apt-mark hold raftkv-agent"); // against updates that nobody asked for
 
@@ -85,7 +85,7 @@ final class LabUpgradeIT {
     }
 
     @Test
-    void shouldRefuseWhatCouldNotRunBeforeAnythingIsStopped() throws Exception {
+    void shouldRejectUnusablePackageBeforeStoppingAnyNode() throws Exception {
         String processes = onEach("systemctl show --property=MainPID --value raftkv");
 
         refuses(built("raftkvctl_*_all.deb"), "does not contain raftkv-agent");
@@ -119,7 +119,7 @@ final class LabUpgradeIT {
     }
 
     @Test
-    void shouldChangeTheFileThatALinkLeadsTo() throws Exception {
+    void shouldEditTargetOfSymlinkedConfig() throws Exception {
         lab.require(
                 "exec",
                 "node1",
@@ -133,7 +133,7 @@ final class LabUpgradeIT {
     }
 
     @Test
-    void shouldKnowTheVariablesThatOnlyTheServiceHas() throws Exception {
+    void shouldResolveVariablesFromServiceEnvironment() throws Exception {
         lab.require("exec", "node3", """
                 mkdir -p /etc/systemd/system/raftkv.service.d
                 printf '[Service]\\nEnvironment="CACHED=4000" OTHER=x\\n' >/etc/systemd/system/raftkv.service.d/cache.conf

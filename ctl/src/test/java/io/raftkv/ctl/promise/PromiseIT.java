@@ -18,14 +18,14 @@ final class PromiseIT {
     private Path home;
 
     @Test
-    void shouldAnswerScriptsAsEveryReleaseDid() throws Exception {
+    void shouldKeepResponsesCompatibleWithEveryRelease() throws Exception {
         Path program = AGENT.resolve("bin/raftkv-agent");
         Promised.assertKept("cluster.txt", Tour.through(Promised.DIRECTORY.resolve("tour.txt"), program, home));
     }
 
     /** In a process, as the agent's libraries are kept away from raftkvctl. */
     @Test
-    void shouldTakeEveryCommandLineThatAnAgentTook() throws Exception {
+    void shouldAcceptCommandLinesOfEveryReleasedAgent() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
                         "-cp",

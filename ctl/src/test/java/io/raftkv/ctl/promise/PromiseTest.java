@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 final class PromiseTest {
     @Test
-    void shouldTakeEveryCommandLineThatAReleaseTook() throws Exception {
+    void shouldAcceptCommandLinesOfEveryRelease() throws Exception {
         Promised.assertKept("raftkvctl.txt", CommandLines.of(RaftkvCtl.class));
     }
 }

@@ -376,7 +376,7 @@ public final class FakeAgent {
             throw new FakeFailure(ErrorCode.NODE_NOT_FOUND, "no member " + request.nodeId(), null);
         }
         int voters = cluster.members.size();
-        return new RemoveResponse(request.nodeId(), voters, new Quorum(voters).tolerates(), null);
+        return new RemoveResponse(request.nodeId(), voters, new Quorum(voters).faultTolerance(), null);
     }
 
     public void uptimeSeconds(long seconds) {

@@ -7,12 +7,12 @@ import io.raftkv.ctl.base.journal.UndoResult;
 /** A step for journals that are only read: it does nothing. */
 public record NoOpStep(String name) implements Step {
     @Override
-    public boolean isProven() {
+    public boolean isComplete() {
         return false;
     }
 
     @Override
-    public void act(ProgressListener listener) {}
+    public void execute(ProgressListener listener) {}
 
     @Override
     public UndoResult undo(ProgressListener listener) {

@@ -92,9 +92,9 @@ public final class OperationSimulation {
                 return;
             }
             if (back) {
-                journal.run(procedure, open).takeBack(SimulatedJournal.operator());
+                journal.run(procedure, open).rollBack(SimulatedJournal.operator());
             } else {
-                journal.run(procedure, open).carryOut();
+                journal.run(procedure, open).execute();
             }
         }
     }

@@ -37,7 +37,7 @@ public final class SimulatedCluster implements Cluster {
     final Random random;
     private boolean isCalm;
     private boolean outageAccepted;
-    private Timeouts patience = new Timeouts(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
+    private Timeouts timeouts = new Timeouts(ENOUGH, ENOUGH, ENOUGH, ENOUGH, Duration.ZERO, false);
     private String leader = "node1";
     private int callsLed;
     private int callsLeft = Integer.MAX_VALUE;
@@ -169,12 +169,12 @@ public final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public Timeouts patience() {
-        return patience;
+    public Timeouts timeouts() {
+        return timeouts;
     }
 
     public SimulatedCluster withPatience(Timeouts other) {
-        patience = other;
+        timeouts = other;
         return this;
     }
 
@@ -207,7 +207,7 @@ public final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public void transfer(String toNode) {
+    public void transferLeadership(String toNode) {
         call(() -> {
             if (!canLead(node(toNode)) || leader.isEmpty()) {
                 throw new CtlException(ExitCode.REFUSED, toNode + " cannot lead");
@@ -232,7 +232,7 @@ public final class SimulatedCluster implements Cluster {
     }
 
     @Override
-    public List<String> whoDisagrees(String id, Optional<String> suffrage) {
+    public List<String> disagreeingMembers(String id, Optional<String> suffrage) {
         Optional<String> found = status().node(id).map(NodeStatus::suffrage);
         return found.equals(suffrage) ? List.of() : List.of("node1");
     }

@@ -315,7 +315,7 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
-    public void startAtBoot(boolean starts) {
+    public void setStartsAtBoot(boolean starts) {
         cluster.call(() -> startsAtBoot = starts);
     }
 
@@ -351,10 +351,10 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
-    public void tidy() {}
+    public void prune() {}
 
     @Override
-    public void awaitTurn(String mark, Duration timeout) {}
+    public void awaitPackageManager(String mark, Duration timeout) {}
 
     @Override
     public String signToken(String name, Duration life) {
@@ -367,17 +367,17 @@ public final class SimulatedNode implements ManagedNode, HostService, AgentInsta
     }
 
     @Override
-    public String bring(AgentPackage brought, Duration timeout) {
+    public String stage(AgentPackage brought, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public void keep() {
+    public void saveForRollback() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public AgentBinaryReport examine(String mark) {
+    public AgentBinaryReport inspect(String mark) {
         throw new UnsupportedOperationException();
     }
 

@@ -17,7 +17,7 @@ public record Grant(Role role, String prefix) {
     }
 
     /** For people: {@code write billing/}. */
-    public String words() {
+    public String describe() {
         return prefix.isEmpty() ? role.label() : role.label() + " " + prefix;
     }
 }

@@ -19,15 +19,15 @@ public record StoredToken(
         Long expiresMs,
         List<SecretHash> secrets,
         Long lastUsedMs) {
-    public StoredToken in(String otherCluster) {
+    public StoredToken withCluster(String otherCluster) {
         return new StoredToken(name, otherCluster, grants, createdMs, createdBy, expiresMs, secrets, null);
     }
 
-    public StoredToken renewed(List<SecretHash> newSecrets, Long newExpiresMs) {
+    public StoredToken withSecrets(List<SecretHash> newSecrets, Long newExpiresMs) {
         return new StoredToken(name, cluster, grants, createdMs, createdBy, newExpiresMs, newSecrets, null);
     }
 
-    public StoredToken shown(boolean withHashes, Long usedMs) {
+    public StoredToken forResponse(boolean withHashes, Long usedMs) {
         return new StoredToken(
                 name, cluster, grants, createdMs, createdBy, expiresMs, withHashes ? secrets : null, usedMs);
     }

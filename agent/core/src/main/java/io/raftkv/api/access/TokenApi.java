@@ -14,7 +14,7 @@ public final class TokenApi {
     public static final int PREFIX_BYTES_MAX = 256;
 
     /** In a restored data directory: a {@link TokensResponse}, which takes the place of the tokens of the backup. */
-    public static final String CARRIED_FILE = "tokens.json";
+    public static final String PRESERVED_TOKENS_FILE = "tokens.json";
 
     private TokenApi() {}
 }

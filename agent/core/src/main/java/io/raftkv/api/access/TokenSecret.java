@@ -13,7 +13,7 @@ public final class TokenSecret {
     private static final String PREFIX = "raftkv_";
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int RANDOM_DIGITS = 30;
-    private static final int SUM_DIGITS = 6;
+    private static final int CHECKSUM_DIGITS = 6;
 
     private TokenSecret() {}
 
@@ -27,23 +27,23 @@ public final class TokenSecret {
     static String of(String randomDigits) {
         CRC32 crc = new CRC32();
         crc.update(randomDigits.getBytes(StandardCharsets.UTF_8));
-        char[] sum = new char[SUM_DIGITS];
+        char[] checksum = new char[CHECKSUM_DIGITS];
         long rest = crc.getValue();
-        for (int i = SUM_DIGITS - 1; i >= 0; i--, rest /= DIGITS.length()) {
-            sum[i] = DIGITS.charAt((int) (rest % DIGITS.length()));
+        for (int i = CHECKSUM_DIGITS - 1; i >= 0; i--, rest /= DIGITS.length()) {
+            checksum[i] = DIGITS.charAt((int) (rest % DIGITS.length()));
         }
-        return PREFIX + randomDigits + new String(sum);
+        return PREFIX + randomDigits + new String(checksum);
     }
 
     /** Whether a credential is meant to be one, and is no JWT. */
-    public static boolean looksLikeOne(String credential) {
+    public static boolean hasTokenPrefix(String credential) {
         return credential.startsWith(PREFIX);
     }
 
     /** Whether nothing was cut off, added or mistyped. */
-    public static boolean isWhole(String credential) {
+    public static boolean hasValidChecksum(String credential) {
         int end = PREFIX.length() + RANDOM_DIGITS;
-        return credential.length() == end + SUM_DIGITS
+        return credential.length() == end + CHECKSUM_DIGITS
                 && credential.equals(of(credential.substring(PREFIX.length(), end)));
     }
 

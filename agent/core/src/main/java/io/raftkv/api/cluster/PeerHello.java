@@ -38,7 +38,7 @@ public record PeerHello(
     public static final String STARTING = "Starting";
 
     /** A question of a node that takes no part yet. */
-    public static PeerHello question(NodeDescription node, String clusterId, long epoch, long appliedIndex) {
+    public static PeerHello probe(NodeDescription node, String clusterId, long epoch, long appliedIndex) {
         return new PeerHello(
                 node, clusterId, epoch, STARTING, appliedIndex, null, null, null, false, false, null, null, null, null);
     }

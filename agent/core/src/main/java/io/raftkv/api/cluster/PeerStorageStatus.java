@@ -8,12 +8,12 @@ package io.raftkv.api.cluster;
 public record PeerStorageStatus(
         long freeBytes, long reserveBytes, boolean filesDeleted, boolean stalled, boolean compacting) {
     /** Whether it can keep what clients write. */
-    public boolean hasRoom() {
+    public boolean hasSpace() {
         return !filesDeleted && freeBytes >= reserveBytes;
     }
 
     /** Whether it has enough room to lead in place of one that has none. */
-    public boolean hasPlenty() {
-        return hasRoom() && freeBytes / 2 >= reserveBytes;
+    public boolean hasAmpleSpace() {
+        return hasSpace() && freeBytes / 2 >= reserveBytes;
     }
 }

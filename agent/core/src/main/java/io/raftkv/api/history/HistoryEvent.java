@@ -56,11 +56,11 @@ public record HistoryEvent(long timeMillis, String code, Map<String, String> det
 
     /** @param details names and values in turn */
     public static HistoryEvent of(Instant time, String code, Object... details) {
-        Map<String, String> named = new HashMap<>();
+        Map<String, String> detailsByName = new HashMap<>();
         for (int i = 0; i < details.length; i += 2) {
-            named.put(details[i].toString(), String.valueOf(details[i + 1]));
+            detailsByName.put(details[i].toString(), String.valueOf(details[i + 1]));
         }
-        return new HistoryEvent(time.toEpochMilli(), code, named);
+        return new HistoryEvent(time.toEpochMilli(), code, detailsByName);
     }
 
     public Instant time() {

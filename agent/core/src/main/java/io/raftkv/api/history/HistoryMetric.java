@@ -50,12 +50,12 @@ public enum HistoryMetric {
     CPU_PERCENT(MetricKind.STATE),
     /** The machine's load average for each processor; 100 is one task for each. */
     LOAD_PERCENT(MetricKind.STATE),
-    /** {@link #FOLLOWS}, {@link #LEADS}, or 0 if it knows no leader. */
+    /** {@link #ROLE_FOLLOWER}, {@link #ROLE_LEADER}, or 0 if it knows no leader. */
     ROLE(MetricKind.STATE),
     TERM(MetricKind.STATE);
 
-    public static final long FOLLOWS = 1;
-    public static final long LEADS = 2;
+    public static final long ROLE_FOLLOWER = 1;
+    public static final long ROLE_LEADER = 2;
 
     private final MetricKind kind;
 

@@ -10,19 +10,19 @@ public enum HistoryResolution {
     HOUR(Duration.ofHours(1), Duration.ofDays(730));
 
     private final long seconds;
-    private final long keptSeconds;
+    private final long retentionSeconds;
 
-    HistoryResolution(Duration length, Duration kept) {
+    HistoryResolution(Duration length, Duration retention) {
         this.seconds = length.toSeconds();
-        this.keptSeconds = kept.toSeconds();
+        this.retentionSeconds = retention.toSeconds();
     }
 
     public Duration length() {
         return Duration.ofSeconds(seconds);
     }
 
-    public Duration kept() {
-        return Duration.ofSeconds(keptSeconds);
+    public Duration retention() {
+        return Duration.ofSeconds(retentionSeconds);
     }
 
     /** The start of the minute or hour that {@code time} is in. */

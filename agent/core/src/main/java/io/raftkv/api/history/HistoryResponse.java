@@ -31,7 +31,7 @@ public record HistoryResponse(
     public static HistoryResponse of(
             Instant now,
             Instant oldest,
-            HistoryResolution step,
+            HistoryResolution historyResolution,
             List<HistorySample> samples,
             List<HistoryEvent> events,
             int damaged) {
@@ -41,22 +41,23 @@ public record HistoryResponse(
         for (HistorySample sample : samples) {
             long[] row = new long[columns.size()];
             row[0] = sample.time.getEpochSecond();
-            System.arraycopy(sample.figures, 0, row, 1, sample.figures.length);
+            System.arraycopy(sample.values, 0, row, 1, sample.values.length);
             rows.add(row);
         }
         Long oldestMillis = oldest == null ? null : oldest.toEpochMilli();
-        return new HistoryResponse(now.toEpochMilli(), oldestMillis, step.toString(), columns, rows, events, damaged);
+        return new HistoryResponse(
+                now.toEpochMilli(), oldestMillis, historyResolution.toString(), columns, rows, events, damaged);
     }
 
     /** A measure that the node does not know is 0. */
     public List<HistorySample> samples() {
-        int[] places = Arrays.stream(HistoryMetric.values())
-                .mapToInt(measure -> columns.indexOf(measure.toString()))
+        int[] columnIndexes = Arrays.stream(HistoryMetric.values())
+                .mapToInt(historyMetric -> columns.indexOf(historyMetric.toString()))
                 .toArray();
         return rows.stream()
-                .map(row -> HistorySample.of(Instant.ofEpochSecond(row[0]), measure -> {
-                    int place = places[measure.ordinal()];
-                    return place < 0 ? 0 : row[place];
+                .map(row -> HistorySample.of(Instant.ofEpochSecond(row[0]), historyMetric -> {
+                    int columnIndex = columnIndexes[historyMetric.ordinal()];
+                    return columnIndex < 0 ? 0 : row[columnIndex];
                 }))
                 .toList();
     }

@@ -7,28 +7,28 @@ import java.util.function.ToLongFunction;
 
 /** One minute or hour of one node. A time in which its agent did not run has none. */
 public final class HistorySample {
-    private static final HistoryMetric[] MEASURES = HistoryMetric.values();
+    private static final HistoryMetric[] METRICS = HistoryMetric.values();
 
     final Instant time;
-    final long[] figures;
+    final long[] values;
 
-    private HistorySample(Instant time, long[] figures) {
+    private HistorySample(Instant time, long[] values) {
         this.time = time;
-        this.figures = figures;
+        this.values = values;
     }
 
-    /** @param figures asked once for each measure, in their order */
-    public static HistorySample of(Instant time, ToLongFunction<HistoryMetric> figures) {
-        long[] all = new long[MEASURES.length];
-        for (HistoryMetric measure : MEASURES) {
-            all[measure.ordinal()] = figures.applyAsLong(measure);
+    /** @param values asked once for each measure, in their order */
+    public static HistorySample of(Instant time, ToLongFunction<HistoryMetric> values) {
+        long[] all = new long[METRICS.length];
+        for (HistoryMetric historyMetric : METRICS) {
+            all[historyMetric.ordinal()] = values.applyAsLong(historyMetric);
         }
         return new HistorySample(time, all);
     }
 
-    /** @param figures those that are not 0 */
-    public static HistorySample of(Instant time, Map<HistoryMetric, Long> figures) {
-        return of(time, measure -> figures.getOrDefault(measure, 0L));
+    /** @param values those that are not 0 */
+    public static HistorySample of(Instant time, Map<HistoryMetric, Long> values) {
+        return of(time, historyMetric -> values.getOrDefault(historyMetric, 0L));
     }
 
     /** When its minute or hour began. */
@@ -36,24 +36,24 @@ public final class HistorySample {
         return time;
     }
 
-    public long get(HistoryMetric measure) {
-        return figures[measure.ordinal()];
+    public long get(HistoryMetric historyMetric) {
+        return values[historyMetric.ordinal()];
     }
 
-    public HistorySample at(Instant other) {
-        return new HistorySample(other, figures);
+    public HistorySample withTime(Instant other) {
+        return new HistorySample(other, values);
     }
 
     /** This time and a later one as one, which begins when this one does. */
-    public HistorySample and(HistorySample later) {
-        return of(time, measure -> measure.kind().of(get(measure), later.get(measure)));
+    public HistorySample merge(HistorySample later) {
+        return of(time, historyMetric -> historyMetric.kind().merge(get(historyMetric), later.get(historyMetric)));
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof HistorySample sample
                 && time.equals(sample.time)
-                && Arrays.equals(figures, sample.figures);
+                && Arrays.equals(values, sample.values);
     }
 
     @Override
@@ -63,6 +63,6 @@ public final class HistorySample {
 
     @Override
     public String toString() {
-        return time + " " + Arrays.toString(figures);
+        return time + " " + Arrays.toString(values);
     }
 }

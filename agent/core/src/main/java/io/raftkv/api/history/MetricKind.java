@@ -9,7 +9,7 @@ public enum MetricKind {
     /** The later one. */
     STATE;
 
-    public long of(long earlier, long later) {
+    public long merge(long earlier, long later) {
         return switch (this) {
             case COUNT -> earlier + later;
             case TIME -> Math.max(earlier, later);

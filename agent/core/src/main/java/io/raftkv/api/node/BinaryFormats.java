@@ -20,7 +20,7 @@ public record BinaryFormats(
         onRequest = onRequest == null ? Map.of() : onRequest;
     }
 
-    public boolean reads(String format, int written) {
+    public boolean canRead(String format, int written) {
         Integer newest = onRequest.getOrDefault(format, formats.get(format));
         return newest != null && written <= newest && written >= oldest.getOrDefault(format, Integer.MAX_VALUE);
     }

@@ -21,9 +21,9 @@ public record VersionResponse(
         Map<String, Integer> formats,
         Map<String, Integer> oldest) {
     /** The same, of a node that writes these versions too, or instead. */
-    public VersionResponse writing(Map<String, Integer> later) {
-        Map<String, Integer> more = new TreeMap<>(formats);
-        more.putAll(later);
-        return new VersionResponse(version, revision, engine, java, nodeId, clusterId, epoch, more, oldest);
+    public VersionResponse withFormats(Map<String, Integer> overrides) {
+        Map<String, Integer> merged = new TreeMap<>(formats);
+        merged.putAll(overrides);
+        return new VersionResponse(version, revision, engine, java, nodeId, clusterId, epoch, merged, oldest);
     }
 }

@@ -55,19 +55,19 @@ import java.util.Optional;
  */
 public final class AgentClient implements Closeable {
     /** Who sends a change, and for which operation: for the agents' audit trails. */
-    public static final String OPERATOR = "X-Raftkv-Operator";
+    public static final String OPERATOR_HEADER = "X-Raftkv-Operator";
 
-    public static final String OPERATION = "X-Raftkv-Operation";
+    public static final String OPERATION_HEADER = "X-Raftkv-Operation";
 
     /** How this program names itself in {@code User-Agent}. */
-    public static final String PROGRAM = "raftkvctl";
+    public static final String USER_AGENT = "raftkvctl";
 
-    private static final String TOKENS = "/admin/tokens";
-    private static final String LEASE = "X-Raftkv-Lease";
+    private static final String TOKENS_PATH = "/admin/tokens";
+    private static final String LEASE_HEADER = "X-Raftkv-Lease";
     /** If nothing arrives for this long, nothing will. */
-    private static final Duration BACKUP_STALL = Duration.ofSeconds(60);
+    private static final Duration BACKUP_STALL_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY_BODY = new byte[0];
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     private final List<Endpoint> endpoints;
@@ -75,10 +75,10 @@ public final class AgentClient implements Closeable {
     private final TokenSource token;
     private final Optional<String> expectedClusterId;
     private final Duration timeout;
-    private final Map<String, String> marks;
+    private final Map<String, String> extraHeaders;
     private final ClusterTagGuard guard;
-    private final ClusterTagGuard guardOfLocks;
-    private final RequestSender requests;
+    private final ClusterTagGuard lockGuard;
+    private final RequestSender requestSender;
 
     private AgentClient(
             List<Endpoint> endpoints,
@@ -86,16 +86,16 @@ public final class AgentClient implements Closeable {
             TokenSource token,
             Optional<String> expectedClusterId,
             Duration timeout,
-            Map<String, String> marks) {
+            Map<String, String> extraHeaders) {
         this.endpoints = endpoints;
         this.transport = transport;
         this.token = token;
         this.expectedClusterId = expectedClusterId;
         this.timeout = timeout;
-        this.marks = Map.copyOf(marks);
+        this.extraHeaders = Map.copyOf(extraHeaders);
         this.guard = new ClusterTagGuard(expectedClusterId);
-        this.guardOfLocks = ClusterTagGuard.followingEpochs(expectedClusterId);
-        this.requests = new RequestSender(endpoints, transport, guard, token);
+        this.lockGuard = ClusterTagGuard.followingEpochs(expectedClusterId);
+        this.requestSender = new RequestSender(endpoints, transport, guard, token);
     }
 
     /** @param timeout for each call, repeats included */
@@ -112,23 +112,24 @@ public final class AgentClient implements Closeable {
 
     /** The same cluster through one agent only. Not a guard between agents: {@link #cluster()} tells who answered. */
     public AgentClient at(String endpoint) {
-        return new AgentClient(List.of(Endpoint.parse(endpoint)), transport, token, expectedClusterId, timeout, marks);
+        return new AgentClient(
+                List.of(Endpoint.parse(endpoint)), transport, token, expectedClusterId, timeout, extraHeaders);
     }
 
     public AgentClient withTimeout(Duration time) {
-        return new AgentClient(endpoints, transport, token, expectedClusterId, time, marks);
+        return new AgentClient(endpoints, transport, token, expectedClusterId, time, extraHeaders);
     }
 
     /** The same cluster, every change under a lease: an agent refuses it once the lease is lost. */
-    public AgentClient underLease(long number) {
-        return marked(LEASE, Long.toString(number));
+    public AgentClient withLease(long number) {
+        return withHeader(LEASE_HEADER, Long.toString(number));
     }
 
     /** The same cluster, every change with this header, as far as a header can say it. */
-    public AgentClient marked(String name, String text) {
-        Map<String, String> more = new HashMap<>(marks);
-        more.put(name, text.replaceAll("[^\\x20-\\x7e]", "?"));
-        return new AgentClient(endpoints, transport, token, expectedClusterId, timeout, more);
+    public AgentClient withHeader(String name, String text) {
+        Map<String, String> merged = new HashMap<>(extraHeaders);
+        merged.put(name, text.replaceAll("[^\\x20-\\x7e]", "?"));
+        return new AgentClient(endpoints, transport, token, expectedClusterId, timeout, merged);
     }
 
     public List<Endpoint> endpoints() {
@@ -160,7 +161,7 @@ public final class AgentClient implements Closeable {
     public boolean isReady() {
         try {
             return "ready".equals(get("/ready", HealthResponse.class).status());
-        } catch (CtlException notYet) {
+        } catch (CtlException unavailable) {
             return false;
         }
     }
@@ -176,7 +177,7 @@ public final class AgentClient implements Closeable {
 
     /** All figures of the agent that answers, as Prometheus text. */
     public String metrics() {
-        return new String(requests.send(HttpCall.get("/metrics"), timeout).body(), StandardCharsets.UTF_8);
+        return new String(requestSender.send(HttpCall.get("/metrics"), timeout).body(), StandardCharsets.UTF_8);
     }
 
     public VersionResponse version() {
@@ -194,11 +195,11 @@ public final class AgentClient implements Closeable {
     }
 
     public CompactResponse compact() {
-        return post("/admin/compact", NOTHING, CompactResponse.class);
+        return post("/admin/compact", EMPTY_BODY, CompactResponse.class);
     }
 
     public SnapshotResponse snapshot() {
-        return post("/admin/snapshot", NOTHING, SnapshotResponse.class);
+        return post("/admin/snapshot", EMPTY_BODY, SnapshotResponse.class);
     }
 
     /**
@@ -219,13 +220,13 @@ public final class AgentClient implements Closeable {
      *
      * @throws AgentException with {@code BAD_REQUEST} from an agent of version 1.0.0, which cannot do this
      */
-    public BackupStream pastBackup(BackupTransferOptions terms) {
+    public BackupStream backupFromOldest(BackupTransferOptions terms) {
         return stream(terms.query() + "&from=oldest");
     }
 
     private BackupStream stream(String query) {
         HttpCall call = HttpCall.get("/admin/backup?" + query);
-        return new BackupStream(endpoints.get(0), requests.stream(call, timeout, BACKUP_STALL));
+        return new BackupStream(endpoints.get(0), requestSender.stream(call, timeout, BACKUP_STALL_TIMEOUT));
     }
 
     /** How far the log of the agent that answers reaches. */
@@ -266,27 +267,30 @@ public final class AgentClient implements Closeable {
      *
      * @param until exclusive
      */
-    public HistoryResponse history(HistoryResolution step, Instant since, Instant until) {
-        return get("/admin/history?step=" + step + "&since=" + since + "&until=" + until, HistoryResponse.class);
+    public HistoryResponse history(HistoryResolution historyResolution, Instant since, Instant until) {
+        return get(
+                "/admin/history?step=" + historyResolution + "&since=" + since + "&until=" + until,
+                HistoryResponse.class);
     }
 
     /** What each thread of the agent that answers is doing; versions 1.0 and 1.1 do not know the route. */
     public String threads() {
-        return new String(requests.send(HttpCall.get("/admin/threads"), timeout).body(), StandardCharsets.UTF_8);
+        return new String(
+                requestSender.send(HttpCall.get("/admin/threads"), timeout).body(), StandardCharsets.UTF_8);
     }
 
     /** Of the one agent that this client asks. Answered when nothing is left to wait for, or after half a minute. */
     public DrainResponse drain() {
-        return post("/admin/drain", NOTHING, DrainResponse.class);
+        return post("/admin/drain", EMPTY_BODY, DrainResponse.class);
     }
 
     /** How far a drain of that agent is. */
-    public DrainResponse drained() {
+    public DrainResponse drainStatus() {
         return get("/admin/drain", DrainResponse.class);
     }
 
     public DrainResponse undrain() {
-        return post("/admin/undrain", NOTHING, DrainResponse.class);
+        return post("/admin/undrain", EMPTY_BODY, DrainResponse.class);
     }
 
     /** Returns the oldest sessions, without their keys. */
@@ -304,23 +308,23 @@ public final class AgentClient implements Closeable {
 
     /** As the agent that answers knows them. */
     public TokensResponse tokens(boolean withHashes) {
-        return get(TOKENS + (withHashes ? "?hashes=true" : ""), TokensResponse.class);
+        return get(TOKENS_PATH + (withHashes ? "?hashes=true" : ""), TokensResponse.class);
     }
 
     public TokenChangeResponse createToken(CreateTokenRequest request) {
-        return post(TOKENS, Json.bytes(request), TokenChangeResponse.class);
+        return post(TOKENS_PATH, Json.bytes(request), TokenChangeResponse.class);
     }
 
     public TokenChangeResponse rotateToken(RotateTokenRequest request) {
-        HttpCall call = new HttpCall("PUT", TOKENS, marked(JSON), Json.bytes(request));
-        return requests.json(requests.send(call, timeout), TokenChangeResponse.class);
+        HttpCall call = new HttpCall("PUT", TOKENS_PATH, withHeader(JSON), Json.bytes(request));
+        return requestSender.json(requestSender.send(call, timeout), TokenChangeResponse.class);
     }
 
     /** @param jwt whether the name is the {@code sub} of JWTs */
     public TokenChangeResponse revokeToken(String name, boolean jwt) {
-        String target = TOKENS + "?name=" + KeyUrlEncoder.query(name) + (jwt ? "&jwt=true" : "");
-        return requests.json(
-                requests.send(new HttpCall("DELETE", target, marked(Map.of()), NOTHING), timeout),
+        String target = TOKENS_PATH + "?name=" + KeyUrlEncoder.encodeQuery(name) + (jwt ? "&jwt=true" : "");
+        return requestSender.json(
+                requestSender.send(new HttpCall("DELETE", target, withHeader(Map.of()), EMPTY_BODY), timeout),
                 TokenChangeResponse.class);
     }
 
@@ -336,34 +340,34 @@ public final class AgentClient implements Closeable {
 
     /** Renews the lease that this client is under; fails with LEASE_LOST when it is not in force any more. */
     public LeaseResponse renewLease() {
-        return requests.json(leaseCall("PUT"), LeaseResponse.class);
+        return requestSender.json(leaseCall("PUT"), LeaseResponse.class);
     }
 
     /** Gives the lease back that this client is under. */
     public LeaseResponse releaseLease() {
-        return requests.json(leaseCall("DELETE"), LeaseResponse.class);
+        return requestSender.json(leaseCall("DELETE"), LeaseResponse.class);
     }
 
     private HttpReply leaseCall(String method) {
-        return requests.send(new HttpCall(method, "/admin/lease", marked(Map.of()), NOTHING), timeout);
+        return requestSender.send(new HttpCall(method, "/admin/lease", withHeader(Map.of()), EMPTY_BODY), timeout);
     }
 
-    private Map<String, String> marked(Map<String, String> headers) {
-        Map<String, String> more = new HashMap<>(headers);
-        more.putAll(marks);
-        return more;
+    private Map<String, String> withHeader(Map<String, String> headers) {
+        Map<String, String> merged = new HashMap<>(headers);
+        merged.putAll(extraHeaders);
+        return merged;
     }
 
     /** @param stale answer from the agent's own state, also without a leader */
     public StoredEntry read(byte[] key, boolean stale) {
-        HttpReply reply =
-                requests.send(HttpCall.get(KeyUrlEncoder.of(key) + (stale ? "?consistency=stale" : "")), timeout);
-        KeyTtl life = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
+        HttpReply reply = requestSender.send(
+                HttpCall.get(KeyUrlEncoder.encodePath(key) + (stale ? "?consistency=stale" : "")), timeout);
+        KeyTtl keyTtl = reply.header(SessionApi.SESSION.toLowerCase(Locale.ROOT))
                 .<KeyTtl>map(KeyTtl.OfSession::new)
                 .or(() -> reply.header(SessionApi.EXPIRES_IN.toLowerCase(Locale.ROOT))
                         .map(seconds -> new KeyTtl.Timed(1000 * Long.parseLong(seconds))))
                 .orElse(KeyTtl.PERMANENT);
-        return new StoredEntry(reply.body(), revision(reply), life);
+        return new StoredEntry(reply.body(), revision(reply), keyTtl);
     }
 
     /** @return the key's new revision */
@@ -373,14 +377,15 @@ public final class AgentClient implements Closeable {
 
     /** @param ttl after which the key goes away; empty for one that stays */
     public long put(byte[] key, byte[] value, WriteCondition condition, Optional<Duration> ttl) {
-        String target = KeyUrlEncoder.of(key)
-                + ttl.map(time -> "?ttl=" + KeyTtl.text(time)).orElse("");
-        return revision(requests.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
+        String target = KeyUrlEncoder.encodePath(key)
+                + ttl.map(time -> "?ttl=" + KeyTtl.format(time)).orElse("");
+        return revision(requestSender.send(new HttpCall("PUT", target, condition.headers(), value), timeout));
     }
 
     /** Succeeds also when the key is absent, unless a condition says otherwise. */
     public void delete(byte[] key, WriteCondition condition) {
-        requests.send(new HttpCall("DELETE", KeyUrlEncoder.of(key), condition.headers(), NOTHING), timeout);
+        requestSender.send(
+                new HttpCall("DELETE", KeyUrlEncoder.encodePath(key), condition.headers(), EMPTY_BODY), timeout);
     }
 
     public KeysResponse keys(KeyQuery query) {
@@ -389,7 +394,7 @@ public final class AgentClient implements Closeable {
 
     /** Of the first agent; this client's timeout is for the time until it begins. */
     public WatchStream watch(WatchStreamQuery query) {
-        StreamedReply reply = requests.stream(HttpCall.get(query.target()), timeout, WatchStream.SILENCE_MAX);
+        StreamedReply reply = requestSender.stream(HttpCall.get(query.target()), timeout, WatchStream.IDLE_TIMEOUT);
         Optional<String> accepted = token.current();
         return new WatchStream(reply, () -> token.refresh(accepted));
     }
@@ -400,12 +405,12 @@ public final class AgentClient implements Closeable {
     }
 
     private <T> T get(String target, Class<T> type) {
-        return requests.json(requests.send(HttpCall.get(target), timeout), type);
+        return requestSender.json(requestSender.send(HttpCall.get(target), timeout), type);
     }
 
     private <T> T post(String target, byte[] body, Class<T> type) {
-        HttpCall call = new HttpCall("POST", target, marked(body.length == 0 ? Map.of() : JSON), body);
-        return requests.json(requests.send(call, timeout), type);
+        HttpCall call = new HttpCall("POST", target, withHeader(body.length == 0 ? Map.of() : JSON), body);
+        return requestSender.json(requestSender.send(call, timeout), type);
     }
 
     private static long revision(HttpReply reply) {
@@ -424,6 +429,6 @@ public final class AgentClient implements Closeable {
 
     /** To one agent only, of the same cluster as all that answered before. A restore keeps sessions, so the epoch may rise. */
     RequestSender requestsTo(Endpoint endpoint) {
-        return new RequestSender(List.of(endpoint), transport, guardOfLocks, token);
+        return new RequestSender(List.of(endpoint), transport, lockGuard, token);
     }
 }

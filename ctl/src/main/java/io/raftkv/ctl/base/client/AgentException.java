@@ -26,7 +26,7 @@ public final class AgentException extends CtlException {
     }
 
     /** Whether another endpoint, or this one a moment later, may accept what was refused. */
-    public boolean isWorthRepeating() {
+    public boolean isRetryable() {
         return errorCode.effect() == RequestEffect.NONE
                 && switch (errorCode) {
                     case RATE_LIMITED, OVERLOADED, NOT_READY, DRAINING, SUPERSEDED, NO_LEADER, TIMEOUT -> true;

@@ -30,18 +30,18 @@ public final class BackupStream implements Closeable {
     }
 
     /**
-     * Copies the whole archive; {@link #requireArrived} tells whether it is the one that was sent.
+     * Copies the whole archive; {@link #verifyChecksum} tells whether it is the one that was sent.
      *
      * @throws BackupTransferException if the agent or the way to it failed before the end; what was copied is worth nothing
      * @throws IOException from {@code target}
      */
     public void copyTo(OutputStream target, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
-        long done = 0;
-        for (int count = next(buffer); count >= 0; count = next(buffer)) {
+        long copied = 0;
+        for (int count = read(buffer); count >= 0; count = read(buffer)) {
             target.write(buffer, 0, count);
-            done += count;
-            progress.accept(done);
+            copied += count;
+            progress.accept(copied);
         }
     }
 
@@ -50,7 +50,7 @@ public final class BackupStream implements Closeable {
      *
      * @throws BackupTransferException if it is something else
      */
-    public void requireArrived(String sha256) throws BackupTransferException {
+    public void verifyChecksum(String sha256) throws BackupTransferException {
         String sent = reply.trailers().get("x-raftkv-backup-sha256");
         if (sent != null && !sent.equals(sha256)) {
             throw new BackupTransferException(
@@ -58,7 +58,7 @@ public final class BackupStream implements Closeable {
         }
     }
 
-    private int next(byte[] buffer) throws BackupTransferException {
+    private int read(byte[] buffer) throws BackupTransferException {
         try {
             InputStream body = reply.body();
             return body.read(buffer);

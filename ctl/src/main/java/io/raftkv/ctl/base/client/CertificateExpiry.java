@@ -15,8 +15,8 @@ public record CertificateExpiry(String file, Instant notBefore, Instant notAfter
 
     /** Returns one entry for each of an agent's certificate files, the earliest expiry first. */
     public static List<CertificateExpiry> of(MetricsSample metrics) {
-        Map<String, Double> starts = metrics.ofEach("raftkv_tls_certificate_not_before_timestamp_seconds", "file");
-        return metrics.ofEach("raftkv_tls_certificate_not_after_timestamp_seconds", "file").entrySet().stream()
+        Map<String, Double> starts = metrics.byLabel("raftkv_tls_certificate_not_before_timestamp_seconds", "file");
+        return metrics.byLabel("raftkv_tls_certificate_not_after_timestamp_seconds", "file").entrySet().stream()
                 .filter(end -> end.getValue() > 0)
                 .map(end -> new CertificateExpiry(
                         end.getKey(), instant(starts.getOrDefault(end.getKey(), 0.0)), instant(end.getValue())))

@@ -9,8 +9,8 @@ import java.util.Map;
 final class ChunkedResponseStream extends InputStream {
     private final HttpReader reader;
     private Map<String, String> trailers = Map.of();
-    private long left;
-    private boolean begun;
+    private long chunkRemaining;
+    private boolean started;
     private boolean ended;
 
     ChunkedResponseStream(HttpReader reader) {
@@ -36,36 +36,36 @@ final class ChunkedResponseStream extends InputStream {
         if (length == 0) {
             return 0;
         }
-        if (left == 0 && !ended) {
+        if (chunkRemaining == 0 && !ended) {
             nextChunk();
         }
         if (ended) {
             return -1;
         }
-        int count = reader.read(target, offset, (int) Math.min(length, left));
+        int count = reader.read(target, offset, (int) Math.min(length, chunkRemaining));
         if (count < 0) {
             throw new EOFException("the connection was closed in the middle of the response");
         }
-        left -= count;
+        chunkRemaining -= count;
         return count;
     }
 
     private void nextChunk() throws IOException {
-        if (begun && !reader.line().isEmpty()) {
+        if (started && !reader.line().isEmpty()) {
             throw new IOException("bad chunk");
         }
-        begun = true;
+        started = true;
         String size = reader.line();
         int extension = size.indexOf(';');
         try {
-            left = Long.parseLong((extension < 0 ? size : size.substring(0, extension)).trim(), 16);
+            chunkRemaining = Long.parseLong((extension < 0 ? size : size.substring(0, extension)).trim(), 16);
         } catch (NumberFormatException e) {
             throw new IOException("bad chunk", e);
         }
-        if (left < 0) {
+        if (chunkRemaining < 0) {
             throw new IOException("bad chunk");
         }
-        if (left == 0) {
+        if (chunkRemaining == 0) {
             trailers = reader.trailers();
             ended = true;
         }

@@ -14,24 +14,24 @@ public final class Deadline {
         return new Deadline(System.nanoTime() + time.toNanos());
     }
 
-    public boolean isOver() {
+    public boolean isExpired() {
         return atNanos - System.nanoTime() <= 0;
     }
 
     /** Never negative. */
-    public Duration left() {
+    public Duration remaining() {
         return Duration.ofNanos(Math.max(0, atNanos - System.nanoTime()));
     }
 
     /** For a socket, where 0 would mean for ever: at least 1. */
-    int leftMillis() {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, left().toMillis()));
+    int remainingMillis() {
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, remaining().toMillis()));
     }
 
     /** Waits {@code time}, or until this deadline if that comes first. */
     public void pause(Duration time) {
         try {
-            Thread.sleep(Math.min(time.toMillis(), left().toMillis()));
+            Thread.sleep(Math.min(time.toMillis(), remaining().toMillis()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 public record Endpoint(boolean secure, String host, int port) {
     private static final int DEFAULT_PORT = 8080;
     private static final int PORT_MAX = 65_535;
-    private static final Pattern PORT_ALONE = Pattern.compile(":?(\\d{1,5})/*");
+    private static final Pattern PORT_ONLY = Pattern.compile(":?(\\d{1,5})/*");
     /** A host is any name that a resolver may know: containers have names with an underscore. */
-    private static final Pattern FORM =
+    private static final Pattern SYNTAX =
             Pattern.compile("(?:(?i:http(s?))://)?(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\w.-]+)(?::(\\d{1,5}))?/*");
 
     /**
@@ -19,11 +19,11 @@ public record Endpoint(boolean secure, String host, int port) {
      * and slashes at its end. A port alone is one of this machine: a resolver would take it for the address 0.0.x.y.
      */
     public static Endpoint parse(String text) {
-        Matcher alone = PORT_ALONE.matcher(text.strip());
-        if (alone.matches() && Integer.parseInt(alone.group(1)) <= PORT_MAX) {
-            return new Endpoint(false, "localhost", Integer.parseInt(alone.group(1)));
+        Matcher portOnly = PORT_ONLY.matcher(text.strip());
+        if (portOnly.matches() && Integer.parseInt(portOnly.group(1)) <= PORT_MAX) {
+            return new Endpoint(false, "localhost", Integer.parseInt(portOnly.group(1)));
         }
-        Matcher parts = FORM.matcher(text.strip());
+        Matcher parts = SYNTAX.matcher(text.strip());
         if (parts.matches()) {
             int port = parts.group(3) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(3));
             if (port <= PORT_MAX) {

@@ -9,10 +9,10 @@ import java.util.Map;
  * @param body empty for none; shared, not copied
  */
 record HttpCall(String method, String target, Map<String, String> headers, byte[] body) {
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY_BODY = new byte[0];
 
     static HttpCall get(String target) {
-        return new HttpCall("GET", target, Map.of(), NOTHING);
+        return new HttpCall("GET", target, Map.of(), EMPTY_BODY);
     }
 
     /** Whether it only reads, so that repeating it changes nothing. */

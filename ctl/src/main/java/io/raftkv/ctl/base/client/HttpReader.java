@@ -46,7 +46,7 @@ final class HttpReader {
     }
 
     /** The whole body behind such a head. */
-    HttpReply whole(HttpReply head, BeforeRead beforeRead) throws IOException {
+    HttpReply readWithBody(HttpReply head, BeforeRead beforeRead) throws IOException {
         return new HttpReply(head.status(), head.headers(), body(head.headers(), beforeRead));
     }
 
@@ -68,7 +68,7 @@ final class HttpReader {
         if ("close".equalsIgnoreCase(head.headers().get("connection"))) {
             reusable = false;
         }
-        return empty ? head : whole(head, beforeRead);
+        return empty ? head : readWithBody(head, beforeRead);
     }
 
     private static int status(String line) throws IOException {
@@ -106,22 +106,22 @@ final class HttpReader {
             if (!encoding.equalsIgnoreCase("chunked")) {
                 throw new IOException("unknown transfer encoding " + encoding);
             }
-            return chunked(beforeRead);
+            return readChunked(beforeRead);
         }
         String length = headers.get("content-length");
         if (length == null) {
             reusable = false;
-            return toTheEnd(beforeRead);
+            return readToEnd(beforeRead);
         }
-        return exactly(bounded(length, 10), beforeRead);
+        return readExactly(parseLength(length, 10), beforeRead);
     }
 
-    private byte[] chunked(BeforeRead beforeRead) throws IOException {
+    private byte[] readChunked(BeforeRead beforeRead) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         while (true) {
             String size = line(beforeRead);
             int extension = size.indexOf(';');
-            int length = bounded(extension < 0 ? size : size.substring(0, extension), 16);
+            int length = parseLength(extension < 0 ? size : size.substring(0, extension), 16);
             if (length == 0) {
                 headers(beforeRead); // trailers
                 return body.toByteArray();
@@ -129,14 +129,14 @@ final class HttpReader {
             if ((long) body.size() + length > BODY_BYTES_MAX) {
                 throw new IOException("response larger than " + BODY_BYTES_MAX + " bytes");
             }
-            body.writeBytes(exactly(length, beforeRead));
+            body.writeBytes(readExactly(length, beforeRead));
             if (!line(beforeRead).isEmpty()) {
                 throw new IOException("bad chunk");
             }
         }
     }
 
-    private static int bounded(String number, int radix) throws IOException {
+    private static int parseLength(String number, int radix) throws IOException {
         try {
             long length = Long.parseLong(number.trim(), radix);
             if (length >= 0 && length <= BODY_BYTES_MAX) {
@@ -148,7 +148,7 @@ final class HttpReader {
         throw new IOException("response of " + number + " bytes exceeds the limit of " + BODY_BYTES_MAX);
     }
 
-    private byte[] exactly(int length, BeforeRead beforeRead) throws IOException {
+    private byte[] readExactly(int length, BeforeRead beforeRead) throws IOException {
         byte[] bytes = new byte[length];
         int done = 0;
         while (done < length) {
@@ -162,7 +162,7 @@ final class HttpReader {
         return bytes;
     }
 
-    private byte[] toTheEnd(BeforeRead beforeRead) throws IOException {
+    private byte[] readToEnd(BeforeRead beforeRead) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         byte[] buffer = new byte[16 * 1024];
         while (true) {

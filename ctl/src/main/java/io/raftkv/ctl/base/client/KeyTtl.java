@@ -15,7 +15,7 @@ public sealed interface KeyTtl {
     }
 
     /** A ttl as a query and a batch take it. */
-    static String text(Duration ttl) {
+    static String format(Duration ttl) {
         return ttl.toMillis() + "ms";
     }
 

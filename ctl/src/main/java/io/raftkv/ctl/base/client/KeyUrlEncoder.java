@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 
 /** Keys in URLs: bytes that could mean something else on the way are percent-encoded. */
 final class KeyUrlEncoder {
-    private static final String PLAIN_MARKS = "-_~!$&'()*+,;=:@";
+    private static final String SAFE_CHARS = "-_~!$&'()*+,;=:@";
 
     private KeyUrlEncoder() {}
 
     /** Path of one key. Slashes stay; dots that make a whole segment do not, else a proxy would resolve them. */
-    static String of(byte[] key) {
+    static String encodePath(byte[] key) {
         StringBuilder path = new StringBuilder("/keys/");
         int segmentStart = 0;
         for (int i = 0; i <= key.length; i++) {
@@ -30,12 +30,12 @@ final class KeyUrlEncoder {
             onlyDots &= key[i] == '.';
         }
         for (int i = from; i < to; i++) {
-            append(path, key[i], PLAIN_MARKS + (onlyDots ? "" : "."));
+            append(path, key[i], SAFE_CHARS + (onlyDots ? "" : "."));
         }
     }
 
     /** For the value of a query parameter. */
-    static String query(String text) {
+    static String encodeQuery(String text) {
         StringBuilder encoded = new StringBuilder();
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             append(encoded, each, "-_.~/");
@@ -43,12 +43,12 @@ final class KeyUrlEncoder {
         return encoded.toString();
     }
 
-    private static void append(StringBuilder out, byte value, String plainMarks) {
+    private static void append(StringBuilder out, byte value, String safeChars) {
         char character = (char) (value & 0xff);
         boolean alphanumeric = (character >= 'a' && character <= 'z')
                 || (character >= 'A' && character <= 'Z')
                 || (character >= '0' && character <= '9');
-        if (alphanumeric || plainMarks.indexOf(character) >= 0) {
+        if (alphanumeric || safeChars.indexOf(character) >= 0) {
             out.append(character);
         } else {
             out.append('%')

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class LegacyHealthParser {
     /** What a cluster writes from the first use of a ttl or a session on, and these agents cannot read. */
-    public static final Map<String, Integer> TIMED_FORMATS = Map.of("command", 2, "snapshot", 2);
+    public static final Map<String, Integer> TTL_FORMATS = Map.of("command", 2, "snapshot", 2);
 
     private static final Pattern REMEDY = Pattern.compile("(?s)(.*?)\\. (?:Remedy|To let it in again): (.*)");
     private static final Pattern DIFFER = Pattern.compile("replicas differ at index (\\d+): .*");
@@ -41,20 +41,20 @@ public final class LegacyHealthParser {
     /** Of a sentence that nothing depends on. */
     private static final String OTHER = "OTHER";
 
-    private static final Pattern WITHOUT_TTL = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
+    private static final Pattern TTL_UNSUPPORTED = Pattern.compile("unknown (?:query parameter|field) 'ttl'.*");
 
     private LegacyHealthParser() {}
 
     /** Whether a client has ever used a ttl or a session in the cluster of this agent. */
-    public static boolean hasUsedTimes(VersionResponse agent) {
-        return TIMED_FORMATS.entrySet().stream()
+    public static boolean hasUsedTtl(VersionResponse agent) {
+        return TTL_FORMATS.entrySet().stream()
                 .anyMatch(format -> agent.formats().getOrDefault(format.getKey(), 0) >= format.getValue());
     }
 
     /** They take a ttl for a mistake in the request, where later agents say that a member is too old. */
-    static AgentException refusal(Endpoint endpoint, ErrorCode code, String message) {
+    static AgentException translateError(Endpoint endpoint, ErrorCode code, String message) {
         return code == ErrorCode.BAD_REQUEST
-                        && WITHOUT_TTL.matcher(String.valueOf(message)).matches()
+                        && TTL_UNSUPPORTED.matcher(String.valueOf(message)).matches()
                 ? new AgentException(
                         ErrorCode.NOT_SUPPORTED,
                         "the agent at " + endpoint
@@ -70,9 +70,9 @@ public final class LegacyHealthParser {
                 : health.reasons().stream().map(LegacyHealthParser::problem).toList();
     }
 
-    static HealthProblem problem(String sentence) {
-        Matcher parts = REMEDY.matcher(sentence);
-        String message = parts.matches() ? parts.group(1) : sentence;
+    static HealthProblem problem(String reason) {
+        Matcher parts = REMEDY.matcher(reason);
+        String message = parts.matches() ? parts.group(1) : reason;
         String code = CODES.entrySet().stream()
                 .filter(each -> each.getKey().matcher(message).matches())
                 .map(Map.Entry::getValue)

@@ -17,18 +17,18 @@ public final class LockClient {
     /** The longest wait of one request. Proxies commonly treat 30 or 60 seconds of silence as a failed node. */
     public static final Duration WAIT_MAX = Duration.ofSeconds(25);
 
-    private final RequestSender requests;
+    private final RequestSender requestSender;
     private final Duration timeout;
 
     /** @param timeout for each call, beyond the time that it is asked to wait */
     public LockClient(AgentClient client, Endpoint endpoint, Duration timeout) {
-        this.requests = client.requestsTo(endpoint);
+        this.requestSender = client.requestsTo(endpoint);
         this.timeout = timeout;
     }
 
     /** @return its id */
     public String open(Duration ttl, String name) {
-        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.query(name))
+        return session("POST", "ttl=" + ttl.toMillis() + "ms&name=" + KeyUrlEncoder.encodeQuery(name))
                 .session();
     }
 
@@ -42,7 +42,7 @@ public final class LockClient {
 
     /** Ends it with all its keys. @return false if it had ended before */
     public boolean close(String session) {
-        return unless(ErrorCode.SESSION_LOST, sessionCall("DELETE", "session=" + session), timeout)
+        return sendAllowing(ErrorCode.SESSION_LOST, sessionCall("DELETE", "session=" + session), timeout)
                 .isPresent();
     }
 
@@ -58,7 +58,7 @@ public final class LockClient {
     }
 
     public Optional<LockEntry> read(String key) {
-        return unless(ErrorCode.KEY_NOT_FOUND, HttpCall.get(path(key)), timeout)
+        return sendAllowing(ErrorCode.KEY_NOT_FOUND, HttpCall.get(path(key)), timeout)
                 .map(reply -> new LockEntry(
                         new String(reply.body(), StandardCharsets.UTF_8),
                         revision(reply),
@@ -67,24 +67,24 @@ public final class LockClient {
 
     private OptionalLong put(String target, String value, WriteCondition condition, Duration limit) {
         HttpCall call = new HttpCall("PUT", target, condition.headers(), value.getBytes(StandardCharsets.UTF_8));
-        return unless(ErrorCode.CONDITION_FAILED, call, limit).stream()
+        return sendAllowing(ErrorCode.CONDITION_FAILED, call, limit).stream()
                 .mapToLong(LockClient::revision)
                 .findFirst();
     }
 
     private SessionResponse session(String method, String query) {
-        return requests.json(requests.once(sessionCall(method, query), timeout), SessionResponse.class);
+        return requestSender.json(requestSender.sendOnce(sessionCall(method, query), timeout), SessionResponse.class);
     }
 
     private static HttpCall sessionCall(String method, String query) {
         return new HttpCall(method, "/sessions?" + query, Map.of(), new byte[0]);
     }
 
-    private Optional<HttpReply> unless(ErrorCode outcome, HttpCall call, Duration limit) {
+    private Optional<HttpReply> sendAllowing(ErrorCode allowedError, HttpCall call, Duration limit) {
         try {
-            return Optional.of(requests.once(call, limit));
+            return Optional.of(requestSender.sendOnce(call, limit));
         } catch (AgentException e) {
-            if (e.errorCode() == outcome) {
+            if (e.errorCode() == allowedError) {
                 return Optional.empty();
             }
             throw e;
@@ -92,7 +92,7 @@ public final class LockClient {
     }
 
     private static String path(String key) {
-        return KeyUrlEncoder.of(key.getBytes(StandardCharsets.UTF_8));
+        return KeyUrlEncoder.encodePath(key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** A proxy that compresses may put {@code W/} before it. There is no default: it becomes a fencing number. */

@@ -23,12 +23,12 @@ public final class MetricsSample {
     public static MetricsSample parse(String text) {
         Map<String, Double> values = new HashMap<>();
         for (String line : text.split("\n")) {
-            int blank = line.lastIndexOf(' ');
-            if (line.startsWith("#") || blank < 1) {
+            int separator = line.lastIndexOf(' ');
+            if (line.startsWith("#") || separator < 1) {
                 continue;
             }
             try {
-                values.put(line.substring(0, blank), Double.valueOf(line.substring(blank + 1)));
+                values.put(line.substring(0, separator), Double.valueOf(line.substring(separator + 1)));
             } catch (NumberFormatException e) {
                 // "+Inf" and "NaN" are no figures to judge.
             }
@@ -46,32 +46,32 @@ public final class MetricsSample {
     /** Of all series of a metric that have these labels, such as {@code operation="get"}. */
     public double sum(String metric, String... labels) {
         return values.entrySet().stream()
-                .filter(entry -> isOf(entry.getKey(), metric, labels))
+                .filter(entry -> matches(entry.getKey(), metric, labels))
                 .mapToDouble(Map.Entry::getValue)
                 .sum();
     }
 
-    public Optional<Double> smallest(String metric) {
+    public Optional<Double> min(String metric) {
         return values.entrySet().stream()
-                .filter(entry -> isOf(entry.getKey(), metric))
+                .filter(entry -> matches(entry.getKey(), metric))
                 .map(Map.Entry::getValue)
                 .min(Double::compare);
     }
 
     /** The series of a metric that have this label, by its value. */
-    public Map<String, Double> ofEach(String metric, String label) {
+    public Map<String, Double> byLabel(String metric, String label) {
         Pattern pattern = Pattern.compile(Pattern.quote(label) + "=\"([^\"]*)\"");
         Map<String, Double> each = new TreeMap<>();
         values.forEach((series, value) -> {
             Matcher matcher = pattern.matcher(series);
-            if (isOf(series, metric) && matcher.find()) {
+            if (matches(series, metric) && matcher.find()) {
                 each.put(matcher.group(1), value);
             }
         });
         return each;
     }
 
-    private static boolean isOf(String series, String metric, String... labels) {
+    private static boolean matches(String series, String metric, String... labels) {
         if (!series.startsWith(metric) || series.length() > metric.length() && series.charAt(metric.length()) != '{') {
             return false;
         }
@@ -88,18 +88,18 @@ public final class MetricsSample {
      *
      * @return empty when there were too few to tell
      */
-    public Optional<Double> percentile99(String metric, int atLeast, String... labels) {
+    public Optional<Double> percentile99(String metric, int minCount, String... labels) {
         Map<Double, Double> buckets = new TreeMap<>();
         values.forEach((series, count) -> {
             Matcher bound = BOUND.matcher(series);
-            if (isOf(series, metric + "_bucket", labels) && bound.find()) {
+            if (matches(series, metric + "_bucket", labels) && bound.find()) {
                 double limit =
                         bound.group(1).equals(INFINITE) ? Double.POSITIVE_INFINITY : Double.parseDouble(bound.group(1));
                 buckets.merge(limit, count, Double::sum);
             }
         });
         double all = buckets.getOrDefault(Double.POSITIVE_INFINITY, 0.0);
-        return all < atLeast
+        return all < minCount
                 ? Optional.empty()
                 : buckets.entrySet().stream()
                         .filter(bucket -> bucket.getValue() >= 0.99 * all)

@@ -18,23 +18,23 @@ public enum NodeFailure {
     FINAL;
 
     public static NodeFailure of(CtlException problem) {
-        if (!(problem instanceof AgentException answer)) {
-            boolean lost = problem.exitCode() == ExitCode.FAILURE || problem.exitCode() == ExitCode.TIMEOUT;
-            return lost ? UNREACHABLE : FINAL;
+        if (!(problem instanceof AgentException agentError)) {
+            boolean unreachable = problem.exitCode() == ExitCode.FAILURE || problem.exitCode() == ExitCode.TIMEOUT;
+            return unreachable ? UNREACHABLE : FINAL;
         }
-        if (answer.errorCode() == ErrorCode.UNKNOWN_PATH) {
+        if (agentError.errorCode() == ErrorCode.UNKNOWN_PATH) {
             return NO_ROUTE;
         }
-        if (answer.errorCode() == ErrorCode.COMPACTED) {
+        if (agentError.errorCode() == ErrorCode.COMPACTED) {
             return GAP;
         }
-        return answer.isWorthRepeating() ? PASSING : FINAL;
+        return agentError.isRetryable() ? PASSING : FINAL;
     }
 
     /** Of a call that does no harm if it takes effect twice. */
-    public static NodeFailure ofRepeatable(CtlException problem) {
-        boolean unknown =
-                problem instanceof AgentException answer && answer.errorCode().effect() == RequestEffect.UNKNOWN;
+    public static NodeFailure ofIdempotent(CtlException problem) {
+        boolean unknown = problem instanceof AgentException agentError
+                && agentError.errorCode().effect() == RequestEffect.UNKNOWN;
         return unknown ? PASSING : of(problem);
     }
 }

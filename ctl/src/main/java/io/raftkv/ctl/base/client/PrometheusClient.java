@@ -32,7 +32,7 @@ public final class PrometheusClient implements Closeable {
 
     private final Map<String, String> headers;
     private final SocketTransport transport;
-    private final RequestSender requests;
+    private final RequestSender requestSender;
     private final Duration timeout;
 
     /** @param url as a browser takes it, also with a path and with {@code user:password@}; or only a host or a port */
@@ -58,14 +58,14 @@ public final class PrometheusClient implements Closeable {
                 .map(text -> Map.of("Authorization", "Basic " + text))
                 .orElse(Map.of());
         this.transport = new SocketTransport(TlsSockets.withSystemAuthorities(tls));
-        this.requests = new RequestSender(
+        this.requestSender = new RequestSender(
                 List.of(endpoint), transport, new ClusterTagGuard(Optional.empty()), Optional.empty());
         this.timeout = timeout;
     }
 
     private static String decoded(String text) {
         try {
-            return RepositoryAddress.decoded(text);
+            return RepositoryAddress.decode(text);
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "a percent sign in a URL must be encoded as %25", EXAMPLE, e);
         }
@@ -107,30 +107,30 @@ public final class PrometheusClient implements Closeable {
         String url = target.path("scrapeUrl").asText().replaceFirst("(?<=[^:/])/.*", "");
         try {
             return Endpoint.parse(url).authority();
-        } catch (CtlException notOfAnAgent) {
+        } catch (CtlException notAnEndpoint) {
             return url;
         }
     }
 
     private JsonNode data(String target) {
-        JsonNode answer;
+        JsonNode response;
         try {
-            HttpReply reply = requests.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
-            answer = Json.mapper().readTree(reply.body());
+            HttpReply reply = requestSender.send(new HttpCall("GET", path + target, headers, new byte[0]), timeout);
+            response = Json.mapper().readTree(reply.body());
         } catch (IOException notJson) {
-            answer = MissingNode.getInstance();
+            response = MissingNode.getInstance();
         } catch (CtlException e) {
-            throw ofPrometheus(e);
+            throw translateError(e);
         }
-        if (!"success".equals(answer.path("status").asText())) {
+        if (!"success".equals(response.path("status").asText())) {
             throw new CtlException(ExitCode.FAILURE, url() + " did not return a Prometheus API response", EXAMPLE);
         }
-        return answer.path("data");
+        return response.path("data");
     }
 
     /** The remedies that come with it are about agents. */
-    private CtlException ofPrometheus(CtlException e) {
-        if (RequestSender.isMistrust(e)) {
+    private CtlException translateError(CtlException e) {
+        if (RequestSender.isCertificateRejected(e)) {
             return new CtlException(
                     e.exitCode(),
                     "Prometheus: " + e.getMessage(),

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /** The one way back into the cluster for a node that is fenced: superseded, removed, replaced, or without its files. */
 public final class RejoinAdvice {
-    private static final Set<String> NEEDED_FOR = Set.of(
+    private static final Set<String> FENCED_CODES = Set.of(
             HealthProblem.SUPERSEDED,
             HealthProblem.REMOVED,
             HealthProblem.OLD_COPY,
@@ -22,11 +22,11 @@ public final class RejoinAdvice {
 
     /** Whether the node is out for good, so that waiting for it is no use. */
     public static boolean isNeeded(HealthProblem problem) {
-        return NEEDED_FOR.contains(problem.code());
+        return FENCED_CODES.contains(problem.code());
     }
 
     /** What an agent says of itself, without the remedy that it adds: there shall be one remedy only. */
-    public static String fact(HealthProblem problem) {
+    public static String describeProblem(HealthProblem problem) {
         return isNeeded(problem) ? problem.message() : problem.text();
     }
 }

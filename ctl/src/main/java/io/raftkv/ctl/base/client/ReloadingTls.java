@@ -21,27 +21,27 @@ final class ReloadingTls implements TlsConnector {
     }
 
     @Override
-    public Socket over(Socket socket, String host, int port) throws IOException {
+    public Socket handshake(Socket socket, String host, int port) throws IOException {
         List<Long> modified = Stream.of(files.ca(), files.certificate(), files.key())
                 .flatMap(Optional::stream)
                 .filter(Files::isRegularFile)
                 .map(file -> file.toFile().lastModified())
                 .toList();
-        Loaded previous = loadedOrFirst(modified);
+        Loaded previous = ensureLoaded(modified);
         if (!modified.equals(previous.modified())) {
             try {
                 TlsSockets renewed = new TlsSockets(files);
-                Socket secure = renewed.over(socket, host, port);
+                Socket secure = renewed.handshake(socket, host, port);
                 loaded = new Loaded(modified, renewed);
                 return secure;
             } catch (CtlException halfWritten) {
                 // Nothing has been sent yet. The next connection reads the files again.
             }
         }
-        return previous.sockets().over(socket, host, port);
+        return previous.sockets().handshake(socket, host, port);
     }
 
-    private synchronized Loaded loadedOrFirst(List<Long> modified) {
+    private synchronized Loaded ensureLoaded(List<Long> modified) {
         if (loaded == null) {
             loaded = new Loaded(modified, new TlsSockets(files));
         }

@@ -27,18 +27,18 @@ import java.util.function.Function;
 public final class RequestSender {
     private static final String AUTHORIZATION = "Authorization";
     private static final int ROUNDS_MAX = 60;
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
     /**
      * Every request gets at least this long, even at the deadline: a write cut off sooner would have an unknown
      * outcome.
      */
-    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(500);
+    private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
     /** An agent has waited three seconds for a leader when it refuses; an election that succeeds takes up to five. */
-    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(5);
+    private static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
-    private static final Duration LEADER_QUESTION = Duration.ofSeconds(1);
+    private static final Duration LEADER_PROBE_TIMEOUT = Duration.ofSeconds(1);
     /**
      * Agents explain each of their errors. From here on, an answer without an explanation is that of a load balancer or
      * of another proxy: 502 or 504, 503 where it knows of no agent, 520 and more.
@@ -69,67 +69,67 @@ public final class RequestSender {
 
     private HttpReply sendToAny(HttpCall authorized, Duration timeout) {
         Deadline deadline = Deadline.in(timeout);
-        Deadline election = Deadline.in(LONGEST_ELECTION);
-        Duration pause = FIRST_PAUSE;
-        CtlException last = null;
+        Deadline election = Deadline.in(MAX_ELECTION_TIME);
+        Duration backoff = INITIAL_BACKOFF;
+        CtlException lastError = null;
         AgentException leaderless = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            boolean somebodyAnswered = false;
+            boolean anyResponded = false;
             for (int i = 0; i < endpoints.size(); i++) {
                 int chosen = (preferred + i) % endpoints.size();
                 try {
-                    if (leaderless != null && !namesLeader(endpoints.get(chosen), authorized, deadline)) {
+                    if (leaderless != null && !reportsLeader(endpoints.get(chosen), authorized, deadline)) {
                         throw leaderless;
                     }
-                    HttpReply reply = ask(endpoints.get(chosen), authorized, deadline);
+                    HttpReply reply = sendTo(endpoints.get(chosen), authorized, deadline);
                     preferred = chosen;
                     return reply;
                 } catch (AgentException refused) {
-                    if (!refused.isWorthRepeating()) {
+                    if (!refused.isRetryable()) {
                         throw refused;
                     }
-                    somebodyAnswered = true;
-                    last = refused;
+                    anyResponded = true;
+                    lastError = refused;
                     leaderless = refused.errorCode() == ErrorCode.NO_LEADER ? refused : leaderless;
-                } catch (NoResponseException unanswered) {
-                    last = last instanceof AgentException ? last : unanswered;
+                } catch (NoResponseException noResponse) {
+                    lastError = lastError instanceof AgentException ? lastError : noResponse;
                 }
-                if (deadline.isOver()) {
-                    throw last;
+                if (deadline.isExpired()) {
+                    throw lastError;
                 }
             }
-            if (!somebodyAnswered || (last == leaderless && election.isOver())) {
-                throw last;
+            if (!anyResponded || (lastError == leaderless && election.isExpired())) {
+                throw lastError;
             }
-            deadline.pause(pause);
-            pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
+            deadline.pause(backoff);
+            backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : backoff.multipliedBy(2);
         }
-        throw last;
+        throw lastError;
     }
 
     /**
      * Whether it is worth sending there what was refused for want of a leader. Sent blindly, a write would wait in the
      * agent again, and be cut off at the deadline with an unknown outcome.
      */
-    private boolean namesLeader(Endpoint endpoint, HttpCall refused, Deadline deadline) {
+    private boolean reportsLeader(Endpoint endpoint, HttpCall refused, Deadline deadline) {
         Map<String, String> headers = new HashMap<>(refused.headers());
         headers.keySet().retainAll(Set.of(AUTHORIZATION));
-        HttpCall question = new HttpCall("GET", "/cluster/leader", headers, new byte[0]);
+        HttpCall probe = new HttpCall("GET", "/cluster/leader", headers, new byte[0]);
         try {
-            Duration left = deadline.left();
-            HttpReply reply =
-                    transport.send(endpoint, question, left.compareTo(LEADER_QUESTION) < 0 ? left : LEADER_QUESTION);
+            Duration remaining = deadline.remaining();
+            HttpReply reply = transport.send(
+                    endpoint, probe, remaining.compareTo(LEADER_PROBE_TIMEOUT) < 0 ? remaining : LEADER_PROBE_TIMEOUT);
             guard.check(endpoint, reply);
             return !reply.isSuccess()
                     || !json(reply, LeaderResponse.class).leader().isEmpty();
-        } catch (TransportException silent) {
+        } catch (TransportException unreachable) {
             return false;
         }
     }
 
     /** Asks the first endpoint, once. @return a 2xx answer */
-    HttpReply once(HttpCall call, Duration timeout) {
-        return withToken(call, authorized -> ask(endpoints.get(0), authorized, Deadline.in(timeout)));
+    HttpReply sendOnce(HttpCall call, Duration timeout) {
+        return withToken(call, authorized -> sendTo(endpoints.get(0), authorized, Deadline.in(timeout)));
     }
 
     /** Asks the first endpoint, once. @return a 2xx answer with its body to come */
@@ -152,14 +152,14 @@ public final class RequestSender {
     }
 
     /** Whether somebody took the request and said nothing: a process that hangs, or is only starting. */
-    public static boolean isSilence(CtlException problem) {
+    public static boolean isResponseTimeout(CtlException problem) {
         return problem.getCause() instanceof TransportException cause
                 && cause.isTimeout()
                 && cause.effect() == RequestEffect.UNKNOWN;
     }
 
     /** Whether an agent answered, and one side did not accept the other's certificate. */
-    public static boolean isMistrust(CtlException problem) {
+    public static boolean isCertificateRejected(CtlException problem) {
         return problem.getCause() instanceof TlsHandshakeException;
     }
 
@@ -185,11 +185,11 @@ public final class RequestSender {
         return new HttpCall(call.method(), call.target(), headers, call.body());
     }
 
-    private HttpReply ask(Endpoint endpoint, HttpCall call, Deadline deadline) throws NoResponseException {
+    private HttpReply sendTo(Endpoint endpoint, HttpCall call, Deadline deadline) throws NoResponseException {
         try {
-            Duration left = deadline.left();
-            HttpReply reply =
-                    transport.send(endpoint, call, left.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : left);
+            Duration remaining = deadline.remaining();
+            HttpReply reply = transport.send(
+                    endpoint, call, remaining.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : remaining);
             guard.check(endpoint, reply);
             if (reply.isSuccess()) {
                 return reply;
@@ -223,7 +223,10 @@ public final class RequestSender {
 
         /** A proxy answered in place of an agent. */
         NoResponseException(Endpoint endpoint, int status) {
-            super(ExitCode.FAILURE, gateway(endpoint, status), "check that the proxy can reach a running agent");
+            super(
+                    ExitCode.FAILURE,
+                    proxyErrorMessage(endpoint, status),
+                    "check that the proxy can reach a running agent");
         }
 
         @Override
@@ -232,24 +235,24 @@ public final class RequestSender {
         }
     }
 
-    private static String gateway(Endpoint endpoint, int status) {
+    private static String proxyErrorMessage(Endpoint endpoint, int status) {
         return endpoint + " is a proxy that got no response from an agent (HTTP status " + status + ")";
     }
 
     private static CtlException error(Endpoint endpoint, HttpCall call, HttpReply reply) {
         int status = reply.status();
         Optional<ApiError> error = apiError(reply);
-        if (error.filter(told -> ApiError.SPEAKS_HTTPS.equals(told.error())).isPresent()) {
+        if (error.filter(body -> ApiError.HTTPS_REQUIRED.equals(body.error())).isPresent()) {
             return new NoResponseException(endpoint);
         }
         if (error.isPresent()) {
-            return LegacyHealthParser.refusal(
+            return LegacyHealthParser.translateError(
                     endpoint,
                     codeOf(error.get().code(), codeOf(status)),
                     error.get().error());
         }
         Optional<HealthResponse> waiting =
-                health(reply).filter(told -> told.nodeId() != null && told.reasons() != null);
+                health(reply).filter(body -> body.nodeId() != null && body.reasons() != null);
         if (waiting.isPresent()) {
             return new CtlException(
                     ExitCode.FAILURE,
@@ -264,7 +267,7 @@ public final class RequestSender {
                 ? new NoResponseException(endpoint, status)
                 : new AgentException(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        gateway(endpoint, status) + "; the request may still have taken effect");
+                        proxyErrorMessage(endpoint, status) + "; the request may still have taken effect");
     }
 
     /** Without {@link Json}, whose set-up would take longer than all the rest of a command that finds no key. */
@@ -293,11 +296,11 @@ public final class RequestSender {
     }
 
     /** A later version may have codes that this one does not know. */
-    static ErrorCode codeOf(String name, ErrorCode otherwise) {
+    static ErrorCode codeOf(String name, ErrorCode fallback) {
         try {
             return ErrorCode.valueOf(name);
         } catch (IllegalArgumentException e) {
-            return otherwise;
+            return fallback;
         }
     }
 

@@ -40,7 +40,7 @@ final class SocketTransport implements Closeable {
 
     /** @param tls made on first use of an {@code https} endpoint */
     SocketTransport(TlsSockets tls) {
-        this(tls::over);
+        this(tls::handshake);
     }
 
     SocketTransport(TlsConnector tls) {
@@ -59,7 +59,7 @@ final class SocketTransport implements Closeable {
         }
         try {
             HttpReply reply = exchange(connection, endpoint, call, deadline);
-            giveBack(endpoint, connection);
+            release(endpoint, connection);
             return reply;
         } catch (IOException e) {
             connection.close();
@@ -71,14 +71,15 @@ final class SocketTransport implements Closeable {
      * The same for an answer that may be large: its body comes as it is read.
      *
      * @param timeout until the body begins
-     * @param stall for each piece of the body
+     * @param stallTimeout for each piece of the body
      */
-    StreamedReply stream(Endpoint endpoint, HttpCall call, Duration timeout, Duration stall) throws TransportException {
+    StreamedReply stream(Endpoint endpoint, HttpCall call, Duration timeout, Duration stallTimeout)
+            throws TransportException {
         Deadline deadline = Deadline.in(timeout);
         HttpConnection connection = connect(endpoint, deadline);
         try {
             connection.write(endpoint, call, deadline);
-            return connection.stream(deadline, stall);
+            return connection.stream(deadline, stallTimeout);
         } catch (IOException e) {
             connection.close();
             throw failure(endpoint, e);
@@ -90,10 +91,11 @@ final class SocketTransport implements Closeable {
         if (e instanceof SSLHandshakeException refused) {
             return new TlsHandshakeException(endpoint, refused);
         }
-        boolean late = e instanceof SocketTimeoutException;
-        String message =
-                late ? endpoint + " did not respond in time" : "connection to " + endpoint + " lost: " + e.getMessage();
-        return new TransportException(RequestEffect.UNKNOWN, late, message, e);
+        boolean timedOut = e instanceof SocketTimeoutException;
+        String message = timedOut
+                ? endpoint + " did not respond in time"
+                : "connection to " + endpoint + " lost: " + e.getMessage();
+        return new TransportException(RequestEffect.UNKNOWN, timedOut, message, e);
     }
 
     /** An agent may refuse a body before it has read all of it: then writing fails, and the answer is already there. */
@@ -103,12 +105,12 @@ final class SocketTransport implements Closeable {
             connection.write(endpoint, call, deadline);
         } catch (SocketTimeoutException unread) {
             throw unread;
-        } catch (IOException writing) {
+        } catch (IOException writeError) {
             try {
                 return connection.read(call, deadline);
-            } catch (IOException reading) {
-                writing.addSuppressed(reading);
-                throw writing;
+            } catch (IOException readError) {
+                writeError.addSuppressed(readError);
+                throw writeError;
             }
         }
         return connection.read(call, deadline);
@@ -135,11 +137,12 @@ final class SocketTransport implements Closeable {
             Socket socket = SocketFactory.getDefault().createSocket();
             try {
                 socket.setTcpNoDelay(true);
-                int millis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), deadline.leftMillis());
+                int millis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), deadline.remainingMillis());
                 socket.connect(new InetSocketAddress(address, endpoint.port()), millis);
-                socket.setSoTimeout(deadline.leftMillis());
+                socket.setSoTimeout(deadline.remainingMillis());
                 return new HttpConnection(
-                        socket, endpoint.secure() ? tls.over(socket, endpoint.socketHost(), endpoint.port()) : socket);
+                        socket,
+                        endpoint.secure() ? tls.handshake(socket, endpoint.socketHost(), endpoint.port()) : socket);
             } catch (IOException e) {
                 socket.close();
                 last = e;
@@ -160,7 +163,7 @@ final class SocketTransport implements Closeable {
         return null;
     }
 
-    private synchronized void giveBack(Endpoint endpoint, HttpConnection connection) {
+    private synchronized void release(Endpoint endpoint, HttpConnection connection) {
         Deque<HttpConnection> connections = idle.computeIfAbsent(endpoint.toString(), unused -> new ArrayDeque<>());
         if (closed || !connection.isReusable()) {
             connection.close();
@@ -182,15 +185,15 @@ final class SocketTransport implements Closeable {
         /** So much fits into the smallest send buffer, whether or not the other side reads. */
         private static final int BUFFERED_BYTES = 2048;
 
-        private final Socket wire;
+        private final Socket rawSocket;
         private final Socket socket;
         private final HttpReader reader;
         private long lastUsedNanos = System.nanoTime();
         private long writtenBytes;
 
-        /** @param socket over {@code wire}: the same, or TLS */
-        HttpConnection(Socket wire, Socket socket) throws IOException {
-            this.wire = wire;
+        /** @param socket over {@code rawSocket}: the same, or TLS */
+        HttpConnection(Socket rawSocket, Socket socket) throws IOException {
+            this.rawSocket = rawSocket;
             this.socket = socket;
             this.reader = new HttpReader(socket.getInputStream());
         }
@@ -200,7 +203,7 @@ final class SocketTransport implements Closeable {
             StringBuilder head = new StringBuilder(256);
             head.append(call.method()).append(' ').append(call.target()).append(" HTTP/1.1\r\n");
             head.append("Host: ").append(endpoint.authority()).append("\r\n");
-            head.append("User-Agent: " + AgentClient.PROGRAM + "\r\n");
+            head.append("User-Agent: " + AgentClient.USER_AGENT + "\r\n");
             for (Map.Entry<String, String> header : call.headers().entrySet()) {
                 head.append(header.getKey())
                         .append(": ")
@@ -219,7 +222,7 @@ final class SocketTransport implements Closeable {
             if (writtenBytes <= BUFFERED_BYTES) {
                 send(message); // most commands end here, and start no thread for a timer
             } else {
-                sendInTime(message, deadline);
+                sendWithDeadline(message, deadline);
             }
         }
 
@@ -230,34 +233,34 @@ final class SocketTransport implements Closeable {
         }
 
         /** No timeout of a socket bounds a write: whoever does not read would hold it for ever. */
-        private void sendInTime(ByteArrayOutputStream message, Deadline deadline) throws IOException {
+        private void sendWithDeadline(ByteArrayOutputStream message, Deadline deadline) throws IOException {
             CompletableFuture<Void> written = new CompletableFuture<>();
-            CompletableFuture<Void> unused = written.orTimeout(deadline.leftMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((done, late) -> cutIf(late != null));
+            CompletableFuture<Void> unused = written.orTimeout(deadline.remainingMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((done, timedOut) -> abortIf(timedOut != null));
             try {
                 send(message);
             } catch (IOException e) {
                 if (!written.complete(null)) {
-                    throw unread(e);
+                    throw writeTimeout(e);
                 }
                 throw e;
             }
             if (!written.complete(null)) {
-                throw unread(null);
+                throw writeTimeout(null);
             }
         }
 
-        private static SocketTimeoutException unread(IOException cause) {
-            SocketTimeoutException late = new SocketTimeoutException("timed out sending the request");
-            late.initCause(cause);
-            return late;
+        private static SocketTimeoutException writeTimeout(IOException cause) {
+            SocketTimeoutException timedOut = new SocketTimeoutException("timed out sending the request");
+            timedOut.initCause(cause);
+            return timedOut;
         }
 
         /** The wire itself: closing TLS would wait for the write that hangs. */
-        private void cutIf(boolean late) {
-            if (late) {
+        private void abortIf(boolean timedOut) {
+            if (timedOut) {
                 try {
-                    wire.close();
+                    rawSocket.close();
                 } catch (IOException e) {
                     // the write ends all the same
                 }
@@ -266,20 +269,20 @@ final class SocketTransport implements Closeable {
 
         HttpReply read(HttpCall call, Deadline deadline) throws IOException {
             HttpReply reply =
-                    reader.read(call.method().equals("HEAD"), () -> socket.setSoTimeout(deadline.leftMillis()));
+                    reader.read(call.method().equals("HEAD"), () -> socket.setSoTimeout(deadline.remainingMillis()));
             lastUsedNanos = System.nanoTime();
             return reply;
         }
 
-        /** Reads the head; a body of a success is left to be read, with {@code stall} for each piece. */
-        StreamedReply stream(Deadline deadline, Duration stall) throws IOException {
-            HttpReply head = reader.head(() -> socket.setSoTimeout(deadline.leftMillis()));
+        /** Reads the head; a body of a success is left to be read, with {@code stallTimeout} for each piece. */
+        StreamedReply stream(Deadline deadline, Duration stallTimeout) throws IOException {
+            HttpReply head = reader.head(() -> socket.setSoTimeout(deadline.remainingMillis()));
             boolean chunked = "chunked".equalsIgnoreCase(head.headers().get("transfer-encoding"));
             if (!head.isSuccess() || !chunked) {
-                HttpReply whole = reader.whole(head, () -> socket.setSoTimeout(deadline.leftMillis()));
+                HttpReply whole = reader.readWithBody(head, () -> socket.setSoTimeout(deadline.remainingMillis()));
                 return new StreamedReply(whole, new ByteArrayInputStream(whole.body()), this);
             }
-            socket.setSoTimeout((int) stall.toMillis());
+            socket.setSoTimeout((int) stallTimeout.toMillis());
             return new StreamedReply(head, new ChunkedResponseStream(reader), this);
         }
 

@@ -6,5 +6,5 @@ import java.net.Socket;
 /** Performs the TLS handshake on a connected socket. */
 @FunctionalInterface
 interface TlsConnector {
-    Socket over(Socket socket, String host, int port) throws IOException;
+    Socket handshake(Socket socket, String host, int port) throws IOException;
 }

@@ -11,11 +11,11 @@ final class TlsHandshakeException extends TransportException {
     private final boolean unknownAuthority;
 
     TlsHandshakeException(Endpoint endpoint, SSLException cause) {
-        super(RequestEffect.NONE, false, words(endpoint, cause), cause);
+        super(RequestEffect.NONE, false, describe(endpoint, cause), cause);
         this.unknownAuthority = isUnknownAuthority(cause);
     }
 
-    private static String words(Endpoint endpoint, SSLException cause) {
+    private static String describe(Endpoint endpoint, SSLException cause) {
         return isUnknownAuthority(cause)
                 ? endpoint + " has a certificate signed by an untrusted CA"
                 : "TLS with " + endpoint + " failed: " + cause.getMessage();

@@ -42,7 +42,7 @@ public final class TlsSockets {
         return new TlsSockets(files, true);
     }
 
-    Socket over(Socket socket, String host, int port) throws IOException {
+    Socket handshake(Socket socket, String host, int port) throws IOException {
         SSLSocket secure = (SSLSocket) context().getSocketFactory().createSocket(socket, host, port, true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -55,9 +55,9 @@ public final class TlsSockets {
     private synchronized SSLContext context() {
         if (context == null) {
             try {
-                SSLContext made = SSLContext.getInstance("TLS");
-                made.init(keyManagers(), trustManagers(), null);
-                context = made;
+                SSLContext created = SSLContext.getInstance("TLS");
+                created.init(keyManagers(), trustManagers(), null);
+                context = created;
             } catch (IOException | GeneralSecurityException e) {
                 throw new CtlException(
                         ExitCode.USAGE,

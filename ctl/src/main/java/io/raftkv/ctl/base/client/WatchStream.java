@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 /** {@code GET /watch} on one agent, from bookmark to bookmark. */
 public final class WatchStream implements Closeable {
     /** An agent sends a bookmark every 15 seconds, and says within 11 more that it cannot. */
-    static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final StreamedReply reply;
     private final BufferedReader lines;

@@ -15,7 +15,7 @@ public record WatchStreamQuery(String prefix, OptionalLong after, boolean initia
 
     String target() {
         return "/watch?values=" + values
-                + (prefix.isEmpty() ? "" : "&prefix=" + KeyUrlEncoder.query(prefix))
+                + (prefix.isEmpty() ? "" : "&prefix=" + KeyUrlEncoder.encodeQuery(prefix))
                 + (after.isEmpty() ? "" : "&after=" + after.getAsLong())
                 + (initial ? "&initial=true" : "");
     }

@@ -10,39 +10,40 @@ import java.util.Optional;
 /** A node that has just joined has no vote yet: a cluster is as strong as it shall be once all of them have. */
 public record AwaitVotersStep(String name, Cluster cluster, List<String> ids) implements WaitStep {
     @Override
-    public boolean isProven() {
-        return missing().isEmpty();
+    public boolean isComplete() {
+        return unmetCondition().isEmpty();
     }
 
-    private Optional<UnmetCondition> missing() {
+    private Optional<UnmetCondition> unmetCondition() {
         ClusterStatus status = cluster.status();
-        long able = status.hasLeader()
+        long healthyVoters = status.hasLeader()
                 ? ids.stream()
                         .flatMap(id -> status.node(id).stream())
                         .filter(NodeStatus::isAble)
                         .count()
                 : 0;
-        long behind = status.nodes().stream()
+        long maxLag = status.nodes().stream()
                 .mapToLong(node -> node.lag() == null ? 0 : node.lag())
                 .max()
                 .orElse(0);
-        return able == ids.size()
+        return healthyVoters == ids.size()
                 ? Optional.empty()
                 : Optional.of(new UnmetCondition(
-                        "voters " + able + " of " + ids.size(), status.hasLeader() ? -behind : Long.MIN_VALUE));
+                        "voters " + healthyVoters + " of " + ids.size(),
+                        status.hasLeader() ? -maxLag : Long.MIN_VALUE));
     }
 
     /** A node that gets closer will arrive: after hours of copying, what was written meanwhile takes time, too. */
     @Override
-    public void act(ProgressListener listener) {
-        Timeouts patience = cluster.patience();
-        patience.until(
-                patience.progress(),
-                this::missing,
+    public void execute(ProgressListener listener) {
+        Timeouts timeouts = cluster.timeouts();
+        timeouts.awaitCondition(
+                timeouts.progress(),
+                this::unmetCondition,
                 listener::note,
-                words -> new CtlException(
+                description -> new CtlException(
                         ExitCode.TIMEOUT,
-                        "some nodes are not voters yet or have not caught up: " + words,
+                        "some nodes are not voters yet or have not caught up: " + description,
                         "the nodes continue to catch up in the background; to wait for them:"
                                 + " raftkvctl wait --for=caught-up"));
     }

@@ -10,7 +10,7 @@ public interface Cluster {
     ClusterStatus status();
 
     /** How long is waited for it. */
-    Timeouts patience();
+    Timeouts timeouts();
 
     /** One of its nodes, whether it is up or not. */
     ManagedNode node(String id);
@@ -19,7 +19,7 @@ public interface Cluster {
     ManagedNode node(NodeEntry entry);
 
     /** Hands leadership over, and returns when the new leader has committed. */
-    void transfer(String toNode);
+    void transferLeadership(String toNode);
 
     /** Lets a node in, whether it runs already or not. */
     void admit(JoinRequest node);
@@ -33,5 +33,5 @@ public interface Cluster {
      * @param suffrage that it should have; empty if nobody should list it
      * @return who says otherwise
      */
-    List<String> whoDisagrees(String id, Optional<String> suffrage);
+    List<String> disagreeingMembers(String id, Optional<String> suffrage);
 }

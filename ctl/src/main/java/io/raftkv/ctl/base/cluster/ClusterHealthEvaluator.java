@@ -21,25 +21,25 @@ final class ClusterHealthEvaluator {
         this.status = status;
     }
 
-    /** @param answered whether any agent answered at all */
-    static ClusterStatus of(ClusterStatus status, boolean answered) {
-        ClusterHealthEvaluator diagnosis = new ClusterHealthEvaluator(status);
-        diagnosis.examine(answered);
+    /** @param anyResponded whether any agent answered at all */
+    static ClusterStatus of(ClusterStatus status, boolean anyResponded) {
+        ClusterHealthEvaluator clusterHealthEvaluator = new ClusterHealthEvaluator(status);
+        clusterHealthEvaluator.check(anyResponded);
         return new ClusterStatus(
                 status.name(),
                 status.clusterId(),
                 status.epoch(),
-                diagnosis.verdict(answered),
+                clusterHealthEvaluator.verdict(anyResponded),
                 status.leader(),
                 status.term(),
                 status.voters(),
                 status.tolerates(),
                 status.nodes(),
-                diagnosis.findings);
+                clusterHealthEvaluator.findings);
     }
 
-    private ClusterVerdict verdict(boolean answered) {
-        if (!answered) {
+    private ClusterVerdict verdict(boolean anyResponded) {
+        if (!anyResponded) {
             return ClusterVerdict.UNREACHABLE;
         }
         if (status.leader().isEmpty()) {
@@ -48,12 +48,12 @@ final class ClusterHealthEvaluator {
         return findings.stream().anyMatch(ClusterFinding::isFailure) ? ClusterVerdict.DEGRADED : ClusterVerdict.HEALTHY;
     }
 
-    private void examine(boolean answered) {
-        if (answered && status.leader().isEmpty()) {
+    private void check(boolean anyResponded) {
+        if (anyResponded && status.leader().isEmpty()) {
             fail("NO_LEADER", null, "the cluster has no leader and cannot accept writes", leaderRemedy());
         }
         for (NodeStatus node : status.nodes()) {
-            examine(node, answered);
+            check(node, anyResponded);
         }
         if (status.nodes().stream().anyMatch(NodeStatus::isDraining)
                 && status.nodes().stream().noneMatch(node -> node.isUp() && !node.isDraining())) {
@@ -68,20 +68,20 @@ final class ClusterHealthEvaluator {
             fail(
                     "MIXED_CLUSTERS",
                     null,
-                    "the nodes belong to different clusters or epochs: " + words(clusters),
+                    "the nodes belong to different clusters or epochs: " + formatGroups(clusters),
                     status.nodes().stream()
-                            .filter(node -> isElsewhere(node) && !node.isOut())
+                            .filter(node -> isInOtherCluster(node) && !node.isOut())
                             .findFirst()
                             .map(node -> RejoinAdvice.of(node.id()))
                             .orElse(null));
         }
         new Quorum(status.voters())
-                .evenWarning()
+                .evenCountWarning()
                 .ifPresent(warning ->
                         warn("EVEN_VOTERS", null, warning, "raftkvctl join ID HOST, or raftkvctl remove ID"));
         Map<String, List<String>> versions = nodesBy(NodeStatus::version);
         if (versions.size() > 1) {
-            warn("MIXED_VERSIONS", null, "the nodes run " + words(versions), null);
+            warn("MIXED_VERSIONS", null, "the nodes run " + formatGroups(versions), null);
         }
     }
 
@@ -93,13 +93,13 @@ final class ClusterHealthEvaluator {
                         value, TreeMap::new, Collectors.mapping(NodeStatus::id, Collectors.toList())));
     }
 
-    private static String words(Map<String, List<String>> nodesByValue) {
+    private static String formatGroups(Map<String, List<String>> nodesByValue) {
         return nodesByValue.entrySet().stream()
                 .map(each -> each.getKey() + " (" + String.join(", ", each.getValue()) + ")")
                 .collect(Collectors.joining(", "));
     }
 
-    private boolean isElsewhere(NodeStatus node) {
+    private boolean isInOtherCluster(NodeStatus node) {
         return node.cluster() != null && !node.cluster().equals(status.clusterId() + "/" + status.epoch());
     }
 
@@ -118,28 +118,29 @@ final class ClusterHealthEvaluator {
                 + "available; if the others are permanently lost: raftkvctl recover quorum --dry-run";
     }
 
-    private void examine(NodeStatus node, boolean answered) {
-        String why = node.problems().stream().map(RejoinAdvice::fact).collect(Collectors.joining("; "));
+    private void check(NodeStatus node, boolean anyResponded) {
+        String reason =
+                node.problems().stream().map(RejoinAdvice::describeProblem).collect(Collectors.joining("; "));
         switch (node.state()) {
             case "down" ->
                 fail(
                         "NODE_DOWN",
                         node.id(),
-                        why.isEmpty() ? "is unreachable" : withoutName(node.id(), why),
-                        remedy(node, answered));
+                        reason.isEmpty() ? "is unreachable" : withoutName(node.id(), reason),
+                        remedy(node, anyResponded));
             case "degraded" ->
                 fail(
                         "NODE_DEGRADED",
                         node.id(),
-                        why.isEmpty() ? "reports that it is degraded" : why,
+                        reason.isEmpty() ? "reports that it is degraded" : reason,
                         node.isOut() ? RejoinAdvice.of(node.id()) : null);
             case "no member" ->
                 fail(
                         "NO_MEMBER",
                         node.id(),
-                        why.isEmpty() ? "is reachable, but is not a member of this cluster" : why,
+                        reason.isEmpty() ? "is reachable, but is not a member of this cluster" : reason,
                         // After a restart of all, no agent knows the members before its leader has begun its work.
-                        status.leader().isEmpty() || status.voters() == 0 ? null : admission(node));
+                        status.leader().isEmpty() || status.voters() == 0 ? null : joinRemedy(node));
             case "drained" ->
                 warn(
                         "NODE_DRAINED",
@@ -150,7 +151,7 @@ final class ClusterHealthEvaluator {
             case "promoting" -> warn("MEMBERSHIP_CHANGE", node.id(), "is being promoted to voter", null);
             default -> {}
         }
-        boolean mixedUp = isElsewhere(node) && !node.isOut(); // as MIXED_CLUSTERS says already
+        boolean inOtherCluster = isInOtherCluster(node) && !node.isOut(); // as MIXED_CLUSTERS says already
         if (node.isVoter()
                 && node.problems().stream().anyMatch(problem -> problem.code().equals(HealthProblem.DISK_STALLED))) {
             fail(
@@ -158,7 +159,7 @@ final class ClusterHealthEvaluator {
                     node.id(),
                     "cannot write to its disk, so it does not count toward quorum",
                     "on its host: dmesg; iostat -x 1 10");
-        } else if (!mixedUp && node.isVoter() && node.isUp() && !node.votes()) {
+        } else if (!inOtherCluster && node.isVoter() && node.isUp() && !node.votes()) {
             fail(
                     "NO_VOTE",
                     node.id(),
@@ -168,23 +169,24 @@ final class ClusterHealthEvaluator {
                             : "check that the leader can reach this node's Raft address, " + node.address());
         }
         // How far one is that does not answer, the leader does not know; and another cluster has another log.
-        if (!isElsewhere(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
+        if (!isInOtherCluster(node) && node.isUp() && node.lag() != null && node.lag() > NodeStatus.LAG_WARNING) {
             warn("LAG", node.id(), node.lag() + " entries behind the leader", null);
         }
         if (node.diskFreeBytes() != null && node.diskFreeBytes() < node.diskReserveBytes()) {
-            boolean leads = node.id().equals(status.leader());
+            boolean isLeader = node.id().equals(status.leader());
             fail(
                     "DISK_RESERVE",
                     node.id(),
                     "free disk space is below storage.reserve: "
-                            + (leads ? "writes are rejected" : "the node cannot accept writes"),
-                    "free disk space" + (leads ? "; if another node has enough space: raftkvctl leader transfer" : ""));
+                            + (isLeader ? "writes are rejected" : "the node cannot accept writes"),
+                    "free disk space"
+                            + (isLeader ? "; if another node has enough space: raftkvctl leader transfer" : ""));
         } else if (node.diskUsedPercent() != null && node.diskUsedPercent() >= NodeStatus.DISK_WARNING_PERCENT) {
             warn("DISK", node.id(), "disk is " + node.diskUsedPercent() + "% full", null);
         }
     }
 
-    private static String admission(NodeStatus node) {
+    private static String joinRemedy(NodeStatus node) {
         return (node.isOut()
                         ? RejoinAdvice.of(node.id())
                         : "raftkvctl join " + node.id() + " "
@@ -192,9 +194,9 @@ final class ClusterHealthEvaluator {
                 + ", or remove the node from the context";
     }
 
-    private static String remedy(NodeStatus node, boolean answered) {
-        boolean runs = node.refusal() != null && RequestSender.isMistrust(node.refusal());
-        if (answered && !runs) {
+    private static String remedy(NodeStatus node, boolean anyResponded) {
+        boolean running = node.refusal() != null && RequestSender.isCertificateRejected(node.refusal());
+        if (anyResponded && !running) {
             boolean named = node.suffrage() != null;
             return (node.isHung() ? "restart the hung node" : "start the node")
                     + (named ? ": raftkvctl node " + (node.isHung() ? "restart " : "start ") + node.id() : "");
@@ -205,8 +207,8 @@ final class ClusterHealthEvaluator {
     }
 
     /** An agent that never told its id is named by its address, as the reason is. */
-    private static String withoutName(String id, String why) {
-        return why.startsWith(id) ? why.substring(id.length()).replaceFirst("^:? ", "") : why;
+    private static String withoutName(String id, String reason) {
+        return reason.startsWith(id) ? reason.substring(id.length()).replaceFirst("^:? ", "") : reason;
     }
 
     private void fail(String code, String node, String evidence, String remedy) {

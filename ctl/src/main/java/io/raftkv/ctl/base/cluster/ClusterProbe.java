@@ -32,7 +32,7 @@ public final class ClusterProbe {
     private static final Duration PER_NODE_TIMEOUT = Duration.ofMillis(2500);
 
     /** An agent that says nothing for this long hangs. */
-    private static final Duration SILENCE_MIN = Duration.ofSeconds(10);
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(10);
 
     private final AgentClient client;
     private final Context context;
@@ -47,7 +47,7 @@ public final class ClusterProbe {
 
     /** @param addresses records where each node responded */
     public ClusterProbe(AgentClient client, Context context, Duration timeout, NodeAddresses addresses) {
-        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, SILENCE_MIN), addresses);
+        this(client, context, atMost(timeout, PER_NODE_TIMEOUT), atMost(timeout, HANG_TIMEOUT), addresses);
     }
 
     private ClusterProbe(
@@ -64,25 +64,25 @@ public final class ClusterProbe {
     }
 
     /** The same, for nodes that may be busy: only who does not answer for that long counts as down. */
-    public ClusterProbe withPatience(Duration perNodeTimeout) {
+    public ClusterProbe withTimeout(Duration perNodeTimeout) {
         return new ClusterProbe(client, context, perNodeTimeout, perNodeTimeout, addresses);
     }
 
     /** Whoever takes the question and says nothing is asked again: a busy machine answers late, and that is no fault. */
-    public ClusterStatus takeTwice() {
-        ClusterStatus first = take();
+    public ClusterStatus collectWithRetry() {
+        ClusterStatus first = collect();
         return first.nodes().stream().anyMatch(NodeStatus::isHung)
-                ? withPatience(atMost).take()
+                ? withTimeout(atMost).collect()
                 : first;
     }
 
     /** Never fails because of the nodes: one that does not answer has a status, too. */
-    public ClusterStatus take() {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.named("survey"));
+    public ClusterStatus collect() {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("survey"));
         try {
             Map<String, NodeProbeResult> probes = new LinkedHashMap<>();
-            ask(threads, knownEndpoints(), probes);
-            ask(threads, endpointsOfOtherMembers(probes), probes);
+            probeAll(threads, knownEndpoints(), probes);
+            probeAll(threads, endpointsOfOtherMembers(probes), probes);
             probes.forEach((endpoint, probe) -> probe.nodeId().ifPresent(id -> addresses.responded(id, endpoint)));
             return new StatusCollector(context, List.copyOf(probes.values())).collect();
         } finally {
@@ -101,12 +101,12 @@ public final class ClusterProbe {
 
     /** A member is found again by its id: it may be listed here as localhost and there by its name. */
     private static Set<String> endpointsOfOtherMembers(Map<String, NodeProbeResult> probes) {
-        Set<String> answered = new LinkedHashSet<>();
-        probes.values().forEach(probe -> probe.nodeId().ifPresent(answered::add));
+        Set<String> respondedIds = new LinkedHashSet<>();
+        probes.values().forEach(probe -> probe.nodeId().ifPresent(respondedIds::add));
         Set<String> others = new LinkedHashSet<>();
         for (NodeProbeResult probe : probes.values()) {
             for (NodeView member : probe.nodes().map(NodesResponse::nodes).orElse(List.of())) {
-                if (member.http() != null && !member.http().isBlank() && !answered.contains(member.id())) {
+                if (member.http() != null && !member.http().isBlank() && !respondedIds.contains(member.id())) {
                     others.add(Endpoint.parse(member.http()).toString());
                 }
             }
@@ -115,20 +115,20 @@ public final class ClusterProbe {
         return others;
     }
 
-    private void ask(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes) {
+    private void probeAll(ExecutorService threads, Set<String> endpoints, Map<String, NodeProbeResult> probes) {
         List<String> order = List.copyOf(endpoints);
-        List<Future<NodeProbeResult>> answers = new ArrayList<>();
+        List<Future<NodeProbeResult>> responses = new ArrayList<>();
         for (String endpoint : order) {
-            answers.add(threads.submit(() -> probe(endpoint)));
+            responses.add(threads.submit(() -> probe(endpoint)));
         }
         for (int i = 0; i < order.size(); i++) {
-            probes.put(order.get(i), await(order.get(i), answers.get(i)));
+            probes.put(order.get(i), await(order.get(i), responses.get(i)));
         }
     }
 
-    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> answer) {
+    private NodeProbeResult await(String endpoint, Future<NodeProbeResult> response) {
         try {
-            return answer.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(2 * perNode.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return NodeProbeResult.failed(endpoint, "no response within " + perNode.toMillis() + "ms", null);
         } catch (ExecutionException e) {

@@ -34,7 +34,7 @@ public record ClusterStatus(
         findings = List.copyOf(findings);
     }
 
-    public ClusterStatus with(List<ClusterFinding> others) {
+    public ClusterStatus withFindings(List<ClusterFinding> others) {
         return new ClusterStatus(name, clusterId, epoch, verdict, leader, term, voters, tolerates, nodes, others);
     }
 
@@ -72,9 +72,9 @@ public record ClusterStatus(
     }
 
     /** Voters besides this node that count in this question. */
-    public long others(String id, Predicate<NodeStatus> counts) {
+    public long others(String id, Predicate<NodeStatus> filter) {
         return nodes.stream()
-                .filter(node -> !node.id().equals(id) && counts.test(node))
+                .filter(node -> !node.id().equals(id) && filter.test(node))
                 .count();
     }
 

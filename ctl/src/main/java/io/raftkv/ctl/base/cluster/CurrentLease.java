@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** The lease as it stands, whoever holds it. */
 public final class CurrentLease {
-    private static final String BREAKING = "lease break";
+    private static final String BREAK_OPERATION = "lease break";
 
     private CurrentLease() {}
 
@@ -21,14 +21,14 @@ public final class CurrentLease {
             if (leader.leaderHttp() != null && !leader.leaderHttp().isEmpty()) {
                 return client.at(leader.leaderHttp()).lease();
             }
-        } catch (CtlException leaderDoesNotAnswer) {
+        } catch (CtlException leaderUnreachable) {
             // Every other agent has the record as well.
         }
         return client.lease();
     }
 
     /** For people. */
-    public static String until(LeaseResponse lease) {
+    public static String formatExpiry(LeaseResponse lease) {
         if (lease.expiresInMs() == null) {
             return "unknown, because no leader is reachable";
         }
@@ -43,9 +43,10 @@ public final class CurrentLease {
      *
      * @throws CtlException exit code 9 when it has changed hands meanwhile
      */
-    public static void end(AgentClient client, LeaseResponse lease) {
-        LeaseRequest over = new LeaseRequest(LeaseHolder.self(), BREAKING, HeldLease.TTL.toMillis(), lease.lease());
-        long taken = client.acquireLease(over).lease();
-        client.underLease(taken).releaseLease();
+    public static void revoke(AgentClient client, LeaseResponse lease) {
+        LeaseRequest takeover =
+                new LeaseRequest(LeaseHolder.self(), BREAK_OPERATION, HeldLease.TTL.toMillis(), lease.lease());
+        long taken = client.acquireLease(takeover).lease();
+        client.withLease(taken).releaseLease();
     }
 }

@@ -26,7 +26,7 @@ public final class HeldLease implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(30);
 
     private static final int RENEWALS_PER_TTL = 3;
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
     /** An agent that serves has caught up with the leader by then. */
     private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
@@ -37,7 +37,7 @@ public final class HeldLease implements AutoCloseable {
     private HeldLease(AgentClient client, OptionalLong lease) {
         this.client = client;
         this.lease = lease;
-        this.renewal = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("lease-renewal"));
+        this.renewal = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("lease-renewal"));
     }
 
     /**
@@ -56,7 +56,7 @@ public final class HeldLease implements AutoCloseable {
      *
      * @param operation with its id
      */
-    public static HeldLease takeAgain(AgentClient client, String operation) {
+    public static HeldLease reacquire(AgentClient client, String operation) {
         return take(client, operation, true);
     }
 
@@ -66,13 +66,14 @@ public final class HeldLease implements AutoCloseable {
      *
      * @return empty also when no agent can tell
      */
-    public static Optional<HeldLease> leftBy(AgentClient client, String operation) {
+    public static Optional<HeldLease> reclaim(AgentClient client, String operation) {
         try {
-            LeaseResponse left = client.lease();
-            boolean ours =
-                    left.held() && operation.equals(left.operation()) && LeaseHolder.isOfThisUserHere(left.holder());
-            return ours ? Optional.of(takeAgain(client, operation)) : Optional.empty();
-        } catch (CtlException endsByItself) {
+            LeaseResponse existing = client.lease();
+            boolean ours = existing.held()
+                    && operation.equals(existing.operation())
+                    && LeaseHolder.isSameUserAndHost(existing.holder());
+            return ours ? Optional.of(reacquire(client, operation)) : Optional.empty();
+        } catch (CtlException ignored) {
             return Optional.empty();
         }
     }
@@ -89,7 +90,7 @@ public final class HeldLease implements AutoCloseable {
         }
         HeldLease held = new HeldLease(client, lease);
         if (lease.isPresent()) {
-            held.renewRegularly();
+            held.scheduleRenewal();
         }
         return held;
     }
@@ -100,7 +101,7 @@ public final class HeldLease implements AutoCloseable {
      */
     private static long acquire(AgentClient client, String operation, boolean fromEarlierProcess) {
         String self = LeaseHolder.self();
-        Deadline caughtUp = Deadline.in(LAG_MAX);
+        Deadline catchUpDeadline = Deadline.in(LAG_MAX);
         Long takeOver = null;
         while (true) {
             try {
@@ -116,12 +117,12 @@ public final class HeldLease implements AutoCloseable {
                 boolean ours = held.held()
                         && operation.equals(held.operation())
                         && (self.equals(held.holder())
-                                || (fromEarlierProcess && LeaseHolder.isOfThisUserHere(held.holder())));
+                                || (fromEarlierProcess && LeaseHolder.isSameUserAndHost(held.holder())));
                 if (!ours || takeOver != null) {
-                    if (!refused || (held.held() && !ours) || caughtUp.isOver()) {
+                    if (!refused || (held.held() && !ours) || catchUpDeadline.isExpired()) {
                         throw e;
                     }
-                    caughtUp.pause(PAUSE);
+                    catchUpDeadline.pause(RETRY_DELAY);
                 }
                 takeOver = ours ? Long.valueOf(held.lease()) : null;
             }
@@ -130,7 +131,7 @@ public final class HeldLease implements AutoCloseable {
 
     /** The cluster, with this lease named in every call. */
     public AgentClient client() {
-        return lease.isPresent() ? client.underLease(lease.getAsLong()) : client;
+        return lease.isPresent() ? client.withLease(lease.getAsLong()) : client;
     }
 
     /**
@@ -139,7 +140,7 @@ public final class HeldLease implements AutoCloseable {
      * @throws AgentException LEASE_LOST when it is not
      * @throws CtlException when that cannot be told
      */
-    public void requireInForce() {
+    public void requireValid() {
         if (lease.isEmpty()) {
             return;
         }
@@ -150,23 +151,23 @@ public final class HeldLease implements AutoCloseable {
                 return;
             } catch (CtlException e) {
                 boolean lost = e instanceof AgentException known && known.errorCode() == ErrorCode.LEASE_LOST;
-                if (lost || deadline.isOver()) {
+                if (lost || deadline.isExpired()) {
                     throw e;
                 }
                 // Renewing it twice does no harm: if the outcome is not known, it is renewed again.
-                deadline.pause(PAUSE);
+                deadline.pause(RETRY_DELAY);
             }
         }
     }
 
-    private void renewRegularly() {
-        AgentClient named = client();
+    private void scheduleRenewal() {
+        AgentClient leasedClient = client();
         long pauseMillis = TTL.toMillis() / RENEWALS_PER_TTL;
         renewal.scheduleWithFixedDelay(
                 () -> {
                     try {
-                        named.renewLease();
-                    } catch (CtlException triedAgainNextTurn) {
+                        leasedClient.renewLease();
+                    } catch (CtlException ignored) {
                         // A lost lease shows at the next change, where it matters.
                     }
                 },
@@ -187,7 +188,7 @@ public final class HeldLease implements AutoCloseable {
         if (lease.isPresent()) {
             try {
                 client().releaseLease();
-            } catch (CtlException endsByItself) {
+            } catch (CtlException ignored) {
                 // The change is done; the next operation waits for the TTL at most.
             }
         }
@@ -199,15 +200,15 @@ public final class HeldLease implements AutoCloseable {
 
         /** User, host and process, such as {@code alice@ops1 pid 4711}: enough to check whether it is still alive. */
         static String self() {
-            return place() + ProcessHandle.current().pid();
+            return prefix() + ProcessHandle.current().pid();
         }
 
         /** Whether the holder is a process of the same user on this host, perhaps an earlier one. */
-        static boolean isOfThisUserHere(String holder) {
-            return holder.startsWith(place());
+        static boolean isSameUserAndHost(String holder) {
+            return holder.startsWith(prefix());
         }
 
-        private static String place() {
+        private static String prefix() {
             return System.getProperty("user.name") + "@" + host() + " pid ";
         }
 

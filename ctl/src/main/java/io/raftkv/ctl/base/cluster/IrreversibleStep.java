@@ -13,8 +13,8 @@ public record IrreversibleStep(Step step, String reason) implements Step {
     }
 
     @Override
-    public boolean isProven() throws IOException {
-        return step.isProven();
+    public boolean isComplete() throws IOException {
+        return step.isComplete();
     }
 
     @Override
@@ -23,8 +23,8 @@ public record IrreversibleStep(Step step, String reason) implements Step {
     }
 
     @Override
-    public void act(ProgressListener listener) throws IOException {
-        step.act(listener);
+    public void execute(ProgressListener listener) throws IOException {
+        step.execute(listener);
     }
 
     @Override

@@ -32,8 +32,8 @@ public interface ManagedNode {
         return service().files();
     }
 
-    default MovableDataDirectory data(DataLocation place) {
-        return files().data(place);
+    default MovableDataDirectory data(DataLocation location) {
+        return files().data(location);
     }
 
     /** Whether it says that it serves; false also when it does not answer. */

@@ -37,6 +37,6 @@ record NodeProbeResult(
     /** The node's own id, where it told it. */
     Optional<String> nodeId() {
         return health.map(HealthResponse::nodeId)
-                .or(() -> stats.map(answer -> answer.node().id()));
+                .or(() -> stats.map(response -> response.node().id()));
     }
 }

@@ -81,7 +81,7 @@ public record NodeStatus(
     /** Whether its process takes connections and does not answer. */
     @JsonIgnore
     public boolean isHung() {
-        return !isUp() && refusal != null && RequestSender.isSilence(refusal);
+        return !isUp() && refusal != null && RequestSender.isResponseTimeout(refusal);
     }
 
     /** Whether the leader says that it is joining, or about to get its vote. */

@@ -25,14 +25,14 @@ public final class Parallel {
      * @return the answers, in the order of the items
      * @throws RuntimeException what the first of them failed with
      */
-    public static <T, R> List<R> each(Collection<T> items, Function<T, R> work) {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.named("at-once"));
+    public static <T, R> List<R> map(Collection<T> items, Function<T, R> work) {
+        ExecutorService executor = Executors.newFixedThreadPool(THREADS_MAX, DaemonThreads.factory("at-once"));
         try {
             List<Callable<R>> tasks = new ArrayList<>();
             items.forEach(item -> tasks.add(() -> work.apply(item)));
             List<R> results = new ArrayList<>();
-            for (Future<R> done : threads.invokeAll(tasks)) {
-                results.add(done.get());
+            for (Future<R> future : executor.invokeAll(tasks)) {
+                results.add(future.get());
             }
             return results;
         } catch (ExecutionException e) {
@@ -41,7 +41,7 @@ public final class Parallel {
             Thread.currentThread().interrupt();
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for several nodes", null, e);
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -22,23 +22,23 @@ public record SetAsideStep(String name, Cluster cluster, ManagedNode node, DataL
     }
 
     @Override
-    public boolean isProven() throws IOException {
+    public boolean isComplete() throws IOException {
         return data().isSetAside();
     }
 
     @Override
-    public void act(ProgressListener listener) throws IOException {
-        node.service().stop(cluster.patience().stop());
+    public void execute(ProgressListener listener) throws IOException {
+        node.service().stop(cluster.timeouts().stop());
         data().move(DataMove.SET_ASIDE);
     }
 
     @Override
     public UndoResult undo(ProgressListener listener) throws IOException {
-        node.service().stop(cluster.patience().stop());
+        node.service().stop(cluster.timeouts().stop());
         Optional<Path> kept = data().move(DataMove.KEEP);
         data().move(DataMove.PUT_BACK);
         if (restarts) {
-            node.service().start(cluster.patience().start());
+            node.service().start(cluster.timeouts().start());
         }
         return NodeSteps.undone(kept);
     }

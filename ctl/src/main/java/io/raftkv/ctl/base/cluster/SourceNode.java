@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  */
 public record SourceNode(NodeStatus node, String why) {
     /** How long a node may take for the snapshot that is asked of it, unless its operator says otherwise. */
-    public static final Duration SNAPSHOT_WITHIN = Duration.ofMinutes(10);
+    public static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
 
     /**
      * The caught-up follower with the highest applied index, so that the leader is spared; else the leader.
@@ -29,10 +29,10 @@ public record SourceNode(NodeStatus node, String why) {
      *     them has every acknowledged write
      */
     public static SourceNode choose(ClusterStatus status) {
-        return chooseIfAny(status, node -> true).orElseThrow(() -> nothingToChoose(status));
+        return tryChoose(status, node -> true).orElseThrow(() -> noSourceError(status));
     }
 
-    private static CtlException nothingToChoose(ClusterStatus status) {
+    private static CtlException noSourceError(ClusterStatus status) {
         Optional<CtlException> denied = status.nodes().stream()
                 .filter(node -> node.appliedIndex() == null && node.refusal() != null)
                 .map(NodeStatus::refusal)
@@ -60,10 +60,10 @@ public record SourceNode(NodeStatus node, String why) {
 
     /** Why each of them does not do, with its address. */
     private static String reasons(ClusterStatus status) {
-        String words = status.nodes().stream()
+        String text = status.nodes().stream()
                 .map(node -> reason(node, Objects.toString(node.http(), node.id())))
                 .collect(Collectors.joining("; "));
-        return words.isEmpty() ? "no nodes are known" : words;
+        return text.isEmpty() ? "no nodes are known" : text;
     }
 
     private static String reason(NodeStatus node, String address) {
@@ -77,11 +77,11 @@ public record SourceNode(NodeStatus node, String why) {
         return address + ": " + (node.lag() == null ? "not caught up" : node.lag() + " entries behind the leader");
     }
 
-    public static boolean isAnyIn(ClusterStatus status) {
-        return chooseIfAny(status, node -> true).isPresent();
+    public static boolean existsIn(ClusterStatus status) {
+        return tryChoose(status, node -> true).isPresent();
     }
 
-    private static Optional<SourceNode> chooseIfAny(ClusterStatus status, Predicate<NodeStatus> usable) {
+    private static Optional<SourceNode> tryChoose(ClusterStatus status, Predicate<NodeStatus> usable) {
         List<NodeStatus> candidates = status.nodes().stream()
                 .filter(node -> node.isUp() && node.appliedIndex() != null)
                 .filter(usable)
@@ -102,15 +102,15 @@ public record SourceNode(NodeStatus node, String why) {
     }
 
     /** The chosen one, then the others that would do, for when it fails on the way; the leader last. */
-    public static List<SourceNode> inOrder(ClusterStatus status) {
+    public static List<SourceNode> inPreferenceOrder(ClusterStatus status) {
         List<SourceNode> order = new ArrayList<>();
-        Set<String> taken = new HashSet<>();
-        Predicate<NodeStatus> untaken = node -> !taken.contains(node.id());
+        Set<String> selected = new HashSet<>();
+        Predicate<NodeStatus> unselected = node -> !selected.contains(node.id());
         SourceNode next = choose(status);
         while (next != null) {
             order.add(next);
-            taken.add(next.node().id());
-            next = chooseIfAny(status, untaken).orElse(null);
+            selected.add(next.node().id());
+            next = tryChoose(status, unselected).orElse(null);
         }
         return order;
     }
@@ -120,14 +120,14 @@ public record SourceNode(NodeStatus node, String why) {
      *
      * @throws CtlException if there is none
      */
-    public static List<SourceNode> furthestFirst(ClusterStatus status) {
+    public static List<SourceNode> mostUpToDateFirst(ClusterStatus status) {
         List<SourceNode> order = status.nodes().stream()
                 .filter(node -> node.isUp() && node.appliedIndex() != null)
                 .sorted(Comparator.comparingLong(NodeStatus::appliedIndex).reversed())
                 .map(node -> new SourceNode(node, "up to index " + node.appliedIndex() + ", " + node.role()))
                 .toList();
         if (order.isEmpty()) {
-            throw nothingToChoose(status);
+            throw noSourceError(status);
         }
         return order;
     }

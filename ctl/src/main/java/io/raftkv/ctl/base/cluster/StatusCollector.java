@@ -25,7 +25,7 @@ final class StatusCollector {
     private final Context context;
     private final List<NodeProbeResult> probes;
     private final Map<String, NodeProbeResult> byNode = new HashMap<>();
-    private final Optional<NodeProbeResult> authority;
+    private final Optional<NodeProbeResult> authoritativeProbe;
 
     StatusCollector(Context context, List<NodeProbeResult> probes) {
         this.context = context;
@@ -33,19 +33,20 @@ final class StatusCollector {
         for (NodeProbeResult probe : probes) {
             probe.nodeId().ifPresent(id -> byNode.put(id, probe));
         }
-        authority = authority();
+        authoritativeProbe = authoritativeProbe();
     }
 
     ClusterStatus collect() {
-        Optional<StatsResponse> leading = authority.flatMap(NodeProbeResult::stats);
-        String leader = leading.map(stats -> stats.raft().leader())
-                .or(() -> authority.flatMap(NodeProbeResult::nodes).flatMap(StatusCollector::leaderOf))
+        Optional<StatsResponse> leaderStats = authoritativeProbe.flatMap(NodeProbeResult::stats);
+        String leader = leaderStats
+                .map(stats -> stats.raft().leader())
+                .or(() -> authoritativeProbe.flatMap(NodeProbeResult::nodes).flatMap(StatusCollector::leaderOf))
                 .orElse("");
         Optional<Long> leaderApplied = Optional.ofNullable(byNode.get(leader))
                 .flatMap(NodeProbeResult::stats)
                 .map(stats -> stats.raft().appliedIndex());
         List<NodeStatus> nodes = nodes(leaderApplied);
-        Optional<ClusterTag> tag = authority.flatMap(NodeProbeResult::tag);
+        Optional<ClusterTag> tag = authoritativeProbe.flatMap(NodeProbeResult::tag);
         int voters = (int) nodes.stream().filter(NodeStatus::isVoter).count();
         ClusterStatus undiagnosed = new ClusterStatus(
                 context.name(),
@@ -53,18 +54,18 @@ final class StatusCollector {
                 tag.map(ClusterTag::epoch).orElse(null),
                 ClusterVerdict.HEALTHY,
                 leader,
-                leading.map(stats -> stats.raft().term()).orElse(null),
+                leaderStats.map(stats -> stats.raft().term()).orElse(null),
                 voters,
-                tolerates(new Quorum(voters), leader, nodes),
+                faultTolerance(new Quorum(voters), leader, nodes),
                 nodes,
                 List.of());
-        return ClusterHealthEvaluator.of(undiagnosed, authority.isPresent());
+        return ClusterHealthEvaluator.of(undiagnosed, authoritativeProbe.isPresent());
     }
 
     /** While a node leads there is a majority, also where it is only just so because others are behind. */
-    private static int tolerates(Quorum quorum, String leader, List<NodeStatus> nodes) {
-        boolean led = nodes.stream().anyMatch(node -> node.id().equals(leader) && node.leads());
-        return led
+    private static int faultTolerance(Quorum quorum, String leader, List<NodeStatus> nodes) {
+        boolean hasLeader = nodes.stream().anyMatch(node -> node.id().equals(leader) && node.leads());
+        return hasLeader
                 ? Math.max(
                         0,
                         quorum.spare(nodes.stream().filter(NodeStatus::isAble).count()))
@@ -75,7 +76,7 @@ final class StatusCollector {
      * Whose word counts: the node that leads in the highest epoch and term, else one that at least answered. Of two
      * clusters in one epoch, the one with more nodes is meant.
      */
-    private Optional<NodeProbeResult> authority() {
+    private Optional<NodeProbeResult> authoritativeProbe() {
         return probes.stream()
                 .filter(probe -> probe.failure().isEmpty())
                 .max(Comparator.<NodeProbeResult>comparingLong(
@@ -83,13 +84,13 @@ final class StatusCollector {
                         .thenComparingLong(probe -> probes.stream()
                                 .filter(other -> other.tag().equals(probe.tag()))
                                 .count())
-                        .thenComparing(StatusCollector::leads)
+                        .thenComparing(StatusCollector::isLeader)
                         .thenComparingLong(probe ->
                                 probe.stats().map(stats -> stats.raft().term()).orElse(0L)));
     }
 
     /** Who keeps its figures to itself still lists the members, and itself as their leader. */
-    private static boolean leads(NodeProbeResult probe) {
+    private static boolean isLeader(NodeProbeResult probe) {
         return probe.stats()
                 .map(stats -> "Leader".equalsIgnoreCase(stats.raft().state()))
                 .orElseGet(() -> probe.nodes()
@@ -107,28 +108,28 @@ final class StatusCollector {
 
     private List<NodeStatus> nodes(Optional<Long> leaderApplied) {
         Map<String, NodeStatus> collected = new LinkedHashMap<>();
-        for (NodeView member : authority
+        for (NodeView member : authoritativeProbe
                 .flatMap(NodeProbeResult::nodes)
                 .map(NodesResponse::nodes)
                 .orElse(List.of())) {
             collected.put(member.id(), status(member, leaderApplied));
         }
         for (NodeEntry entry : context.nodes()) {
-            collected.computeIfAbsent(entry.id(), id -> stranger(id, entry.http()));
+            collected.computeIfAbsent(entry.id(), id -> nonMemberStatus(id, entry.http()));
         }
         for (NodeProbeResult probe : probes) {
             if (probe.nodeId().isPresent()) {
-                collected.computeIfAbsent(probe.nodeId().get(), id -> stranger(id, probe.endpoint()));
+                collected.computeIfAbsent(probe.nodeId().get(), id -> nonMemberStatus(id, probe.endpoint()));
             } else if (collected.values().stream()
                     .noneMatch(node -> probe.endpoint().equals(node.http()))) {
-                collected.put(probe.endpoint(), stranger(probe.endpoint(), probe.endpoint()));
+                collected.put(probe.endpoint(), nonMemberStatus(probe.endpoint(), probe.endpoint()));
             }
         }
         return List.copyOf(collected.values());
     }
 
     /** An agent that the cluster does not list as a member, or that could not be asked. */
-    private NodeStatus stranger(String id, String http) {
+    private NodeStatus nonMemberStatus(String id, String http) {
         return status(new NodeView(id, null, null, http, null, null, null, null, null), Optional.empty());
     }
 
@@ -145,7 +146,8 @@ final class StatusCollector {
                 : member.lag();
         List<HealthProblem> problems =
                 new ArrayList<>(health.map(LegacyHealthParser::problems).orElse(List.of()));
-        probe.flatMap(NodeProbeResult::failure).ifPresent(why -> problems.add(new HealthProblem("NO_ANSWER", why)));
+        probe.flatMap(NodeProbeResult::failure)
+                .ifPresent(reason -> problems.add(new HealthProblem("NO_ANSWER", reason)));
         return new NodeStatus(
                 member.id(),
                 role(member, stats),
@@ -165,7 +167,7 @@ final class StatusCollector {
                 stats.map(each -> each.node().bootId()).orElse(null),
                 stats.map(each -> each.node().draining()).orElse(null),
                 votes(member, probe),
-                answersLeader(member, health),
+                respondsToLeader(member, health),
                 member.address(),
                 member.http(),
                 probe.flatMap(NodeProbeResult::tag).map(ClusterTag::toString).orElse(null),
@@ -180,15 +182,15 @@ final class StatusCollector {
      */
     private boolean votes(NodeView member, Optional<NodeProbeResult> probe) {
         Optional<HealthResponse> health = probe.flatMap(NodeProbeResult::health);
-        Optional<ClusterTag> cluster = authority.flatMap(NodeProbeResult::tag);
+        Optional<ClusterTag> cluster = authoritativeProbe.flatMap(NodeProbeResult::tag);
         return "Voter".equals(member.suffrage())
                 && health.filter(own -> !Boolean.FALSE.equals(own.votes())).isPresent()
-                && answersLeader(member, health)
+                && respondsToLeader(member, health)
                 && probe.flatMap(NodeProbeResult::tag).equals(cluster);
     }
 
     /** A member is up or down as far as the agent knows that lists it, and only a leader calls one down. */
-    private static boolean answersLeader(NodeView member, Optional<HealthResponse> health) {
+    private static boolean respondsToLeader(NodeView member, Optional<HealthResponse> health) {
         return "up".equals(member.status()) || !"down".equals(member.status()) && health.isPresent();
     }
 

@@ -21,32 +21,32 @@ import java.util.function.Supplier;
  */
 public record Timeouts(
         Duration start, Duration stop, Duration progress, Duration agreement, Duration look, boolean isTotal) {
-    /** @param given by the operator for any of them */
-    public static Timeouts of(Optional<Duration> given) {
+    /** @param override by the operator for any of them */
+    public static Timeouts of(Optional<Duration> override) {
         return new Timeouts(
-                given.orElse(Duration.ofMinutes(20)),
-                given.orElse(Duration.ofMinutes(2)),
-                given.orElse(Duration.ofMinutes(5)),
-                given.orElse(Duration.ofMinutes(1)),
+                override.orElse(Duration.ofMinutes(20)),
+                override.orElse(Duration.ofMinutes(2)),
+                override.orElse(Duration.ofMinutes(5)),
+                override.orElse(Duration.ofMinutes(1)),
                 Duration.ofMillis(200),
-                given.isPresent());
+                override.isPresent());
     }
 
     /** The same, also with a time from the operator, as long as what is waited for gets on. */
-    public Timeouts renewed() {
+    public Timeouts extendedOnProgress() {
         return new Timeouts(start, stop, progress, agreement, look, false);
     }
 
-    /** @param late says what is wrong when there is no answer in that time */
-    public <T> T answer(Duration time, Supplier<Optional<T>> question, Supplier<CtlException> late) {
-        Deadline deadline = Deadline.in(time);
+    /** @param onTimeout says what is wrong when there is no answer in that time */
+    public <T> T poll(Duration timeout, Supplier<Optional<T>> check, Supplier<CtlException> onTimeout) {
+        Deadline deadline = Deadline.in(timeout);
         while (true) {
-            Optional<T> answer = question.get();
-            if (answer.isPresent()) {
-                return answer.get();
+            Optional<T> poll = check.get();
+            if (poll.isPresent()) {
+                return poll.get();
             }
-            if (deadline.isOver()) {
-                throw late.get();
+            if (deadline.isExpired()) {
+                throw onTimeout.get();
             }
             deadline.pause(look);
         }
@@ -55,29 +55,29 @@ public record Timeouts(
     /**
      * Returns when nothing is missing.
      *
-     * @param time without any progress
+     * @param timeout without any progress
      * @param listener hears what is missing
-     * @param late says what is wrong when that does not pass
+     * @param onTimeout says what is wrong when that does not pass
      */
-    public void until(
-            Duration time,
-            Supplier<Optional<UnmetCondition>> question,
+    public void awaitCondition(
+            Duration timeout,
+            Supplier<Optional<UnmetCondition>> check,
             Consumer<String> listener,
-            Function<String, CtlException> late) {
-        Deadline deadline = Deadline.in(time);
+            Function<String, CtlException> onTimeout) {
+        Deadline deadline = Deadline.in(timeout);
         long reached = Long.MIN_VALUE;
         while (true) {
-            Optional<UnmetCondition> missing = question.get();
-            if (missing.isEmpty()) {
+            Optional<UnmetCondition> unmet = check.get();
+            if (unmet.isEmpty()) {
                 return;
             }
-            if (missing.get().reached() > reached) {
-                deadline = isTotal && reached > Long.MIN_VALUE ? deadline : Deadline.in(time);
-                reached = missing.get().reached();
+            if (unmet.get().reached() > reached) {
+                deadline = isTotal && reached > Long.MIN_VALUE ? deadline : Deadline.in(timeout);
+                reached = unmet.get().reached();
             }
-            listener.accept(missing.get().words());
-            if (deadline.isOver()) {
-                throw late.apply(missing.get().words());
+            listener.accept(unmet.get().words());
+            if (deadline.isExpired()) {
+                throw onTimeout.apply(unmet.get().words());
             }
             deadline.pause(look);
         }

@@ -46,13 +46,13 @@ public record Context(
     }
 
     /** The id of a cluster as agents write it, in small letters. Any other text stays as it is. */
-    public static String clusterId(String written) {
-        String id = written.strip();
+    public static String clusterId(String text) {
+        String id = text.strip();
         return id.matches("[0-9A-Fa-f-]{36}") ? id.toLowerCase(Locale.ROOT) : id;
     }
 
     /** The addresses in a text that separates them by commas. */
-    public static List<String> endpointsIn(String text) {
+    public static List<String> parseEndpoints(String text) {
         return Arrays.stream(text.split(","))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty())
@@ -76,7 +76,7 @@ public record Context(
     }
 
     /** The same machines, whichever cluster is on them. */
-    public Context ofAnyCluster() {
+    public Context withoutClusterId() {
         return new Context(name, isProtected, Optional.empty(), endpoints, tokenFile, tls, nodes, prometheus);
     }
 

@@ -87,7 +87,7 @@ public record ContextFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             if (Files.exists(target)) {
                 Files.writeString(temporary, ContextFileEditor.apply(TextFile.read(target), this));
-                letTheSameUsersRead(target, temporary);
+                copyOwnerAndPermissions(target, temporary);
             } else {
                 Files.writeString(temporary, ContextYaml.format(this));
             }
@@ -98,16 +98,16 @@ public record ContextFile(
     }
 
     /** Root changes other users' files, too, and a machine's file may belong to the group of its operators. */
-    private static void letTheSameUsersRead(Path old, Path changed) throws IOException {
+    private static void copyOwnerAndPermissions(Path old, Path changed) throws IOException {
         PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
-        PosixFileAttributeView now = Files.getFileAttributeView(changed, PosixFileAttributeView.class);
+        PosixFileAttributeView view = Files.getFileAttributeView(changed, PosixFileAttributeView.class);
         try {
-            now.setGroup(before.group());
-            now.setOwner(before.owner());
+            view.setGroup(before.group());
+            view.setOwner(before.owner());
         } catch (FileSystemException notRoot) {
             // Whoever may replace a file of another user may not give it back.
         }
-        now.setPermissions(before.permissions());
+        view.setPermissions(before.permissions());
     }
 
     private Path target() throws IOException {

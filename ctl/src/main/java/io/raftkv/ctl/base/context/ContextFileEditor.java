@@ -38,36 +38,36 @@ final class ContextFileEditor {
         }
     }
 
-    /** @return a text that reads as {@code wanted}, as close to the given one as possible */
-    static String apply(String text, ContextFile wanted) {
+    /** @return a text that reads as {@code desired}, as close to the given one as possible */
+    static String apply(String text, ContextFile desired) {
         try {
-            ContextFile old = ContextYaml.parse(wanted.path(), text);
+            ContextFile old = ContextYaml.parse(desired.path(), text);
             ContextFileEditor edit = new ContextFileEditor(text);
-            edit.list("contexts", old.contexts(), wanted.contexts(), ContextYaml::map);
-            edit.list("repositories", old.repositories(), wanted.repositories(), ContextYaml::map);
-            if (!old.currentContext().equals(wanted.currentContext())) {
-                edit.current(wanted.currentContext());
+            edit.updateList("contexts", old.contexts(), desired.contexts(), ContextYaml::map);
+            edit.updateList("repositories", old.repositories(), desired.repositories(), ContextYaml::map);
+            if (!old.currentContext().equals(desired.currentContext())) {
+                edit.updateCurrentContext(desired.currentContext());
             }
             String changed = String.join("\n", edit.lines);
-            if (isSame(ContextYaml.parse(wanted.path(), changed), wanted)) {
+            if (isSame(ContextYaml.parse(desired.path(), changed), desired)) {
                 return changed;
             }
         } catch (CtlException | IndexOutOfBoundsException e) {
             // A layout that this does not know, such as a list in brackets: the whole text is written anew.
         }
-        return comments(text) + ContextYaml.format(wanted);
+        return allComments(text) + ContextYaml.format(desired);
     }
 
-    private static String comments(String text) {
-        StringBuilder comments = new StringBuilder();
+    private static String allComments(String text) {
+        StringBuilder allComments = new StringBuilder();
         ScannerImpl scanner = new ScannerImpl(new StreamReader(text), new LoaderOptions().setProcessComments(true));
         while (scanner.checkToken()) {
             if (scanner.getToken() instanceof CommentToken comment
                     && comment.getCommentType() != CommentType.BLANK_LINE) {
-                comments.append('#').append(comment.getValue()).append('\n');
+                allComments.append('#').append(comment.getValue()).append('\n');
             }
         }
-        return comments.toString();
+        return allComments.toString();
     }
 
     /** Apart from the order, which means nothing. */
@@ -77,10 +77,10 @@ final class ContextFileEditor {
                 && Set.copyOf(one.repositories()).equals(Set.copyOf(other.repositories()));
     }
 
-    private <T> void list(String key, List<T> old, List<T> wanted, Function<T, Map<String, Object>> map) {
-        List<T> added = new ArrayList<>(wanted);
+    private <T> void updateList(String key, List<T> old, List<T> desired, Function<T, Map<String, Object>> map) {
+        List<T> added = new ArrayList<>(desired);
         added.removeAll(old);
-        if (added.isEmpty() && old.size() == wanted.size()) {
+        if (added.isEmpty() && old.size() == desired.size()) {
             return;
         }
         Optional<NodeTuple> entry = entry(key);
@@ -106,13 +106,13 @@ final class ContextFileEditor {
             lines.addAll(end, block.lines().map(line -> indent + line).toList());
         }
         for (int i = items.size() - 1; i >= 0; i--) {
-            if (!wanted.contains(old.get(i))) {
+            if (!desired.contains(old.get(i))) {
                 lines.subList(line(items.get(i)), end(items.get(i))).clear();
             }
         }
     }
 
-    private void current(Optional<String> name) {
+    private void updateCurrentContext(Optional<String> name) {
         Optional<NodeTuple> entry = entry(CURRENT);
         int line = entry.or(this::first).map(each -> line(each.getKeyNode())).orElse(lines.size() - 1);
         if (entry.isPresent() && name.isPresent()) {

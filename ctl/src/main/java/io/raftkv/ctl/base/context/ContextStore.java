@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The context files that apply here, layered: the user's over the machine's, or one named file alone. */
 public final class ContextStore {
-    private static final Path MACHINE_FILE = Path.of("/etc/raftkvctl/config.yaml");
+    private static final Path SYSTEM_FILE = Path.of("/etc/raftkvctl/config.yaml");
 
     private final ContextFile writable;
     private final List<ContextFile> layers;
@@ -31,21 +31,21 @@ public final class ContextStore {
      * A named file that does not exist can only be written: reading contexts from it fails, rather than going on with
      * some other cluster.
      *
-     * @param named the file of {@code --config}, if given
+     * @param explicitFile the file of {@code --config}, if given
      * @param environment read for {@code RAFTKVCTL_CONFIG}, {@code RAFTKVCTL_CONTEXT}, {@code XDG_CONFIG_HOME}, {@code
      *     HOME}
      */
-    public static ContextStore open(Optional<Path> named, Map<String, String> environment) {
+    public static ContextStore open(Optional<Path> explicitFile, Map<String, String> environment) {
         Optional<Path> single =
-                named.or(() -> value(environment, "RAFTKVCTL_CONFIG").map(Path::of));
+                explicitFile.or(() -> value(environment, "RAFTKVCTL_CONFIG").map(Path::of));
         if (single.isPresent()) {
             ContextFile file = ContextFile.loadIfExists(single.get());
             return new ContextStore(file, List.of(file), environment, !Files.exists(single.get()));
         }
         ContextFile user = ContextFile.loadIfExists(userFile(environment));
         List<ContextFile> layers = new ArrayList<>(List.of(user));
-        if (Files.isReadable(MACHINE_FILE)) {
-            layers.add(ContextFile.load(MACHINE_FILE));
+        if (Files.isReadable(SYSTEM_FILE)) {
+            layers.add(ContextFile.load(SYSTEM_FILE));
         }
         return new ContextStore(user, layers, environment, false);
     }
@@ -97,13 +97,13 @@ public final class ContextStore {
      *
      * @return empty for the machine's own file, which everybody reads, and for a context that no file has
      */
-    public Optional<Path> fileToName(String context) {
+    public Optional<Path> explicitConfigFile(String context) {
         return layers.stream()
                 .filter(layer ->
                         layer.contexts().stream().anyMatch(each -> each.name().equals(context)))
                 .findFirst()
                 .map(layer -> layer.path().toAbsolutePath().normalize())
-                .filter(file -> !file.equals(MACHINE_FILE));
+                .filter(file -> !file.equals(SYSTEM_FILE));
     }
 
     // Every command comes through this method and the next. Java 17 would spend two milliseconds on setting up streams.

@@ -150,7 +150,7 @@ final class ContextYaml {
         }
         List<String> endpoints = new ArrayList<>(
                 fields.get("endpoints") instanceof String text
-                        ? Context.endpointsIn(text)
+                        ? Context.parseEndpoints(text)
                         : fields.list("endpoints").stream().map(String::valueOf).toList());
         if (endpoints.isEmpty()) {
             nodes.forEach(node -> endpoints.add(node.http()));
@@ -274,18 +274,18 @@ final class ContextYaml {
     /** A YAML mapping whose keys are known beforehand. */
     private static final class Fields {
         private final Map<?, ?> map;
-        private final String where;
+        private final String location;
 
-        Fields(Object value, String where, String... known) {
+        Fields(Object value, String location, String... knownKeys) {
             if (!(value instanceof Map<?, ?> mapping)) {
-                throw new IllegalArgumentException(where + " must be a mapping of " + String.join(", ", known));
+                throw new IllegalArgumentException(location + " must be a mapping of " + String.join(", ", knownKeys));
             }
             this.map = mapping;
-            this.where = where;
+            this.location = location;
             for (Object key : mapping.keySet()) {
-                if (!List.of(known).contains(String.valueOf(key))) {
-                    throw new IllegalArgumentException(
-                            "unknown key '" + key + "' in " + where + "; known keys: " + String.join(", ", known));
+                if (!List.of(knownKeys).contains(String.valueOf(key))) {
+                    throw new IllegalArgumentException("unknown key '" + key + "' in " + location + "; known keys: "
+                            + String.join(", ", knownKeys));
                 }
             }
         }
@@ -303,14 +303,14 @@ final class ContextYaml {
         }
 
         String required(String key) {
-            return text(key).orElseThrow(() -> new IllegalArgumentException(where + " has no " + key));
+            return text(key).orElseThrow(() -> new IllegalArgumentException(location + " has no " + key));
         }
 
         boolean flag(String key) {
             try {
                 return ValueParsers.bool(text(key).orElse("false"));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(key + " in " + where + ": " + e.getMessage(), e);
+                throw new IllegalArgumentException(key + " in " + location + ": " + e.getMessage(), e);
             }
         }
 
@@ -322,7 +322,7 @@ final class ContextYaml {
             if (value instanceof List<?> list) {
                 return list;
             }
-            throw new IllegalArgumentException(key + " in " + where + " must be a list");
+            throw new IllegalArgumentException(key + " in " + location + " must be a list");
         }
     }
 }

@@ -28,7 +28,7 @@ public final class HomeOwnershipRestorer {
     }
 
     /** To be called when a command is over. Does nothing for anybody but root, and for root's own home. */
-    public static void settle(Map<String, String> environment) {
+    public static void restore(Map<String, String> environment) {
         if (!System.getProperty("user.name").equals(ROOT)
                 || environment.getOrDefault("HOME", "").isBlank()) {
             return;
@@ -38,25 +38,25 @@ public final class HomeOwnershipRestorer {
             PosixFileAttributes home = Files.readAttributes(directory, PosixFileAttributes.class);
             if (!home.owner().getName().equals(ROOT)) {
                 HomeOwnershipRestorer owner = new HomeOwnershipRestorer(home);
-                owner.take(directory, StateDirectory.of(environment));
-                owner.take(directory, ContextStore.userFile(environment).getParent());
+                owner.chown(directory, StateDirectory.of(environment));
+                owner.chown(directory, ContextStore.userFile(environment).getParent());
             }
-        } catch (IOException | UnsupportedOperationException notToBeChanged) {
+        } catch (IOException | UnsupportedOperationException ignored) {
             // Its owner is told by the next command that cannot read something.
         }
     }
 
-    private void take(Path directory, Path ours) throws IOException {
-        if (!Files.isDirectory(ours, LinkOption.NOFOLLOW_LINKS) || !ours.startsWith(directory)) {
+    private void chown(Path directory, Path ctlDirectory) throws IOException {
+        if (!Files.isDirectory(ctlDirectory, LinkOption.NOFOLLOW_LINKS) || !ctlDirectory.startsWith(directory)) {
             return;
         }
-        for (Path at = ours.getParent(); !at.equals(directory); at = at.getParent()) {
-            take(at);
+        for (Path ancestor = ctlDirectory.getParent(); !ancestor.equals(directory); ancestor = ancestor.getParent()) {
+            chown(ancestor);
         }
-        Files.walkFileTree(ours, new SimpleFileVisitor<>() {
+        Files.walkFileTree(ctlDirectory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes attributes) throws IOException {
-                take(path);
+                chown(path);
                 return path.endsWith(PLAYGROUNDS) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 
@@ -66,14 +66,14 @@ public final class HomeOwnershipRestorer {
                 if (attributes.isRegularFile()
                         && Integer.valueOf(1)
                                 .equals(Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS))) {
-                    take(path);
+                    chown(path);
                 }
                 return FileVisitResult.CONTINUE;
             }
         });
     }
 
-    private void take(Path path) throws IOException {
+    private void chown(Path path) throws IOException {
         Optional<PosixFileAttributeView> view = Optional.ofNullable(
                 Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS));
         if (view.isPresent() && view.get().readAttributes().owner().getName().equals(ROOT)) {

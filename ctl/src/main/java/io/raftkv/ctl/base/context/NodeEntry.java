@@ -51,7 +51,7 @@ public record NodeEntry(
     }
 
     /** The same node under another URL. */
-    public NodeEntry at(String url) {
+    public NodeEntry withUrl(String url) {
         return new NodeEntry(id, url, ssh, service, dataDir, sudo);
     }
 
@@ -66,11 +66,11 @@ public record NodeEntry(
     /** Whether it runs on this machine: no other is named for {@code ssh}, and its address leads here. */
     public boolean isLocal() {
         Matcher address = ADDRESS.matcher(http.strip());
-        return ssh.isEmpty() && address.matches() && isHere(address.group(1));
+        return ssh.isEmpty() && address.matches() && isLocalHost(address.group(1));
     }
 
     /** Nobody knows where a name leads that cannot be resolved, so it does not lead here. */
-    private static boolean isHere(String host) {
+    private static boolean isLocalHost(String host) {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
                 if (address.isLoopbackAddress()

@@ -30,10 +30,10 @@ public record RepositoryAddress(String text) {
                     !PASSWORD.matcher(url.group(2)).matches(),
                     "a repository address must not contain a password, because other users could read it"
                             + " in the process list");
-            String place = url.group(2).replaceAll("/+$", "");
+            String location = url.group(2).replaceAll("/+$", "");
             text = url.group(1).toLowerCase(Locale.ROOT).equals(FILE)
-                    ? decoded(url.group(2))
-                    : url.group(1).toLowerCase(Locale.ROOT) + "://" + place
+                    ? decode(url.group(2))
+                    : url.group(1).toLowerCase(Locale.ROOT) + "://" + location
                             + (url.group(3) == null ? "" : "?" + url.group(3));
         }
     }
@@ -54,7 +54,7 @@ public record RepositoryAddress(String text) {
     }
 
     /** What follows {@code ://}, without settings: the host or the bucket, and the path in it. */
-    public String place() {
+    public String location() {
         Matcher url = URL.matcher(text);
         return url.matches() ? url.group(2) : text;
     }
@@ -67,31 +67,31 @@ public record RepositoryAddress(String text) {
             for (String setting : url.group(3).split("&")) {
                 int equals = setting.indexOf('=');
                 Check.argument(equals > 0, "'%s' in the repository address is not NAME=VALUE", setting);
-                settings.put(decoded(setting.substring(0, equals)), decoded(setting.substring(equals + 1)));
+                settings.put(decode(setting.substring(0, equals)), decode(setting.substring(equals + 1)));
             }
         }
         return settings;
     }
 
     /** A plus sign is one: names of files have them more often than spaces. */
-    public static String decoded(String text) {
+    public static String decode(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     /** The same with the settings of another address for this place, where it has none of its own. */
-    public RepositoryAddress over(RepositoryAddress known) {
+    public RepositoryAddress withDefaultsFrom(RepositoryAddress defaults) {
         String own = text.contains("?") ? text.substring(text.indexOf('?') + 1) : "";
         boolean complete =
-                directory().isPresent() || own.isEmpty() || known.settings().isEmpty();
+                directory().isPresent() || own.isEmpty() || defaults.settings().isEmpty();
         // Of two settings with the same name, the last one counts.
-        return complete ? this : new RepositoryAddress(known.text() + "&" + own);
+        return complete ? this : new RepositoryAddress(defaults.text() + "&" + own);
     }
 
     /** The same from every directory, without settings. */
     public String key() {
         return directory()
                 .map(path -> path.toAbsolutePath().normalize().toString())
-                .orElseGet(() -> scheme().orElseThrow() + "://" + place());
+                .orElseGet(() -> scheme().orElseThrow() + "://" + location());
     }
 
     /** The same from every directory. */
@@ -106,7 +106,7 @@ public record RepositoryAddress(String text) {
 
     /** A repository without a name is called as its directory is, as far as that is a name. */
     public String defaultName() {
-        String last = String.valueOf(Path.of(place()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
+        String last = String.valueOf(Path.of(location()).getFileName()).replaceAll("[^A-Za-z0-9._-]", "-");
         return last.matches("[A-Za-z0-9].*") ? last : "r" + last;
     }
 }

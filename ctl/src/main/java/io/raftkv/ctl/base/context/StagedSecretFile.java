@@ -19,48 +19,48 @@ import java.nio.file.attribute.PosixFileAttributes;
  */
 public final class StagedSecretFile implements AutoCloseable {
     private final Path file;
-    private final Path next;
+    private final Path stagedFile;
 
-    private StagedSecretFile(Path file, Path next) {
+    private StagedSecretFile(Path file, Path stagedFile) {
         this.file = file;
-        this.next = next;
+        this.stagedFile = stagedFile;
     }
 
     /** Only its owner may read it. A file that it replaces keeps its owner and mode, because a program reads it. */
-    public static StagedSecretFile prepare(Path wanted, String secret) throws IOException {
-        boolean replaces = Files.exists(wanted);
-        if (replaces && !Files.isRegularFile(wanted)) {
-            throw new CtlException(ExitCode.USAGE, wanted + " is not a file", "specify a file for the secret");
+    public static StagedSecretFile prepare(Path target, String secret) throws IOException {
+        boolean replaces = Files.exists(target);
+        if (replaces && !Files.isRegularFile(target)) {
+            throw new CtlException(ExitCode.USAGE, target + " is not a file", "specify a file for the secret");
         }
-        Path file = replaces ? wanted.toRealPath() : wanted.toAbsolutePath();
-        Path next = null;
+        Path file = replaces ? target.toRealPath() : target.toAbsolutePath();
+        Path stagedFile = null;
         try {
-            next = Files.createTempFile(file.getParent(), "." + file.getFileName(), ".new");
-            Files.write(next, (secret + "\n").getBytes(StandardCharsets.US_ASCII), StandardOpenOption.SYNC);
+            stagedFile = Files.createTempFile(file.getParent(), "." + file.getFileName(), ".new");
+            Files.write(stagedFile, (secret + "\n").getBytes(StandardCharsets.US_ASCII), StandardOpenOption.SYNC);
             if (replaces) {
                 PosixFileAttributes before = Files.readAttributes(file, PosixFileAttributes.class);
-                PosixFileAttributeView now = Files.getFileAttributeView(next, PosixFileAttributeView.class);
-                now.setGroup(before.group());
-                now.setOwner(before.owner());
-                now.setPermissions(before.permissions());
+                PosixFileAttributeView view = Files.getFileAttributeView(stagedFile, PosixFileAttributeView.class);
+                view.setGroup(before.group());
+                view.setOwner(before.owner());
+                view.setPermissions(before.permissions());
             }
-            return new StagedSecretFile(file, next);
+            return new StagedSecretFile(file, stagedFile);
         } catch (IOException e) {
-            if (next != null) {
-                Files.deleteIfExists(next);
+            if (stagedFile != null) {
+                Files.deleteIfExists(stagedFile);
             }
             throw new CtlException(
-                    ExitCode.NOT_WRITABLE, "cannot write " + wanted + ": " + ErrorMessages.reason(e), null, e);
+                    ExitCode.NOT_WRITABLE, "cannot write " + target + ": " + ErrorMessages.reason(e), null, e);
         }
     }
 
-    public void putInPlace() throws IOException {
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    public void commit() throws IOException {
+        Files.move(stagedFile, file, StandardCopyOption.ATOMIC_MOVE);
         new LocalDisk().syncDirectory(file.getParent());
     }
 
     @Override
     public void close() throws IOException {
-        Files.deleteIfExists(next);
+        Files.deleteIfExists(stagedFile);
     }
 }

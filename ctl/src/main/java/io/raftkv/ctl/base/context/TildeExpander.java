@@ -32,20 +32,20 @@ public final class TildeExpander {
         if (!text.equals("~") && !text.startsWith("~/")) {
             return text;
         }
-        String meant = home() + text.substring(1);
+        String expanded = home() + text.substring(1);
         Path literal = workingDirectory.resolve(text);
         if (!Files.exists(literal)) {
-            return meant;
+            return expanded;
         }
-        WARNINGS.add(text + " was interpreted as the existing path " + literal + ", not as " + meant
+        WARNINGS.add(text + " was interpreted as the existing path " + literal + ", not as " + expanded
                 + "; move it to the latter path, and refer to the directory named ~ as ./~, because ~ alone means"
                 + " your home directory");
         return text;
     }
 
     /** Tells, once each, which paths were found in a directory called {@code ~}. */
-    public static void warn(Consumer<String> user) {
-        WARNINGS.stream().filter(WARNINGS::remove).forEach(user);
+    public static void flushWarnings(Consumer<String> warningSink) {
+        WARNINGS.stream().filter(WARNINGS::remove).forEach(warningSink);
     }
 
     private static String home() {

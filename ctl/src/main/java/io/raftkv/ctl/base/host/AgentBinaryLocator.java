@@ -37,7 +37,7 @@ public final class AgentBinaryLocator {
             return program;
         }
         List<Path> candidates = Stream.concat(
-                        besideInstallation().stream(), alongPath(environment.getOrDefault("PATH", "")))
+                        installationCandidates().stream(), pathCandidates(environment.getOrDefault("PATH", "")))
                 .toList();
         return candidates.stream()
                 .filter(Files::isExecutable)
@@ -48,7 +48,7 @@ public final class AgentBinaryLocator {
                         "install it, or set " + VARIABLE + " to its path"));
     }
 
-    private static List<Path> besideInstallation() {
+    private static List<Path> installationCandidates() {
         return installation()
                 .map(home -> Stream.of(
                                 home.resolve("bin").resolve(NAME),
@@ -76,7 +76,7 @@ public final class AgentBinaryLocator {
         }
     }
 
-    private static Stream<Path> alongPath(String path) {
+    private static Stream<Path> pathCandidates(String path) {
         return Stream.of(path.split(":"))
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> Path.of(directory).resolve(NAME).toAbsolutePath());

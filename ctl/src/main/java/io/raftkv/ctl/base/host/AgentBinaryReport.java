@@ -19,9 +19,9 @@ public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
     private static final Pattern VERSION_LINE = Pattern.compile("raftkv-agent (\\S+) revision=(\\S+) .*");
 
     /** Versions 1.0 and 1.1 let the JVM write among their output, as it does of a class archive of another Java. */
-    private static final Pattern OF_THE_JVM = Pattern.compile("\\[[0-9.,]+s]\\[(warning|error) *].*");
+    private static final Pattern JVM_LOG_LINE = Pattern.compile("\\[[0-9.,]+s]\\[(warning|error) *].*");
 
-    private static final Map<String, Integer> FIRST_FORMATS =
+    private static final Map<String, Integer> VERSION_1_0_FORMATS =
             Map.of("wal", 1, "snapshot", 1, "command", 1, "backup", 2, "protocol", 1);
 
     public AgentBinaryReport {
@@ -31,13 +31,14 @@ public record AgentBinaryReport(BinaryFormats program, List<String> problems) {
     /** @param output what it says of itself, and a line for each problem */
     public static AgentBinaryReport parse(String node, List<String> output) {
         List<String> lines =
-                output.stream().filter(OF_THE_JVM.asMatchPredicate().negate()).toList();
+                output.stream().filter(JVM_LOG_LINE.asMatchPredicate().negate()).toList();
         String first = lines.isEmpty() ? output.stream().findFirst().orElse("") : lines.get(0);
         List<String> problems = lines.stream().skip(1).toList();
         Matcher version = VERSION_LINE.matcher(first);
         if (version.matches()) {
             return new AgentBinaryReport(
-                    new BinaryFormats(version.group(1), version.group(2), FIRST_FORMATS, FIRST_FORMATS, Map.of()),
+                    new BinaryFormats(
+                            version.group(1), version.group(2), VERSION_1_0_FORMATS, VERSION_1_0_FORMATS, Map.of()),
                     problems);
         }
         try {

@@ -15,9 +15,9 @@ public interface AgentInstallation {
     Optional<String> installed();
 
     /** Marks in the journals of version 1.1 are shorter: they tell the code, and not the rest of its package. */
-    default boolean has(String mark) {
+    default boolean isInstalled(String checksum) {
         return installed()
-                .filter(now -> now.equals(mark) || now.startsWith(mark + "-"))
+                .filter(current -> current.equals(checksum) || current.startsWith(checksum + "-"))
                 .isPresent();
     }
 
@@ -29,13 +29,13 @@ public interface AgentInstallation {
      *
      * @return the mark of its program
      */
-    String bring(AgentPackage brought, Duration timeout);
+    String stage(AgentPackage agentPackage, Duration timeout);
 
     /** Keeps what is installed, so that {@link #install} can bring it back. */
-    void keep();
+    void saveForRollback();
 
     /** Runs a program that was brought or kept, only to hear what it says of itself and of the node's configuration. */
-    AgentBinaryReport examine(String mark);
+    AgentBinaryReport inspect(String checksum);
 
     /** Why the installed program would not start with this configuration file, in its own words; empty if it would. */
     List<String> validate(String configuration);
@@ -50,10 +50,10 @@ public interface AgentInstallation {
     }
 
     /** An administrator's JWT, signed with the secret that the node's service has. */
-    String signToken(String name, Duration life);
+    String signToken(String name, Duration ttl);
 
     /** The rules of the host that are set aside to install this program, in words for a plan. */
-    default List<String> exceptions(String mark) {
+    default List<String> policyOverrides(String checksum) {
         return List.of();
     }
 
@@ -62,13 +62,13 @@ public interface AgentInstallation {
      *
      * @throws HostException when that does not end in time
      */
-    void awaitTurn(String mark, Duration timeout);
+    void awaitPackageManager(String checksum, Duration timeout);
 
     /**
      * Puts a program that was brought or kept in the place of the one that is there. The configuration stays. Only while
      * the service is down.
      */
-    void install(String mark, Duration timeout);
+    void install(String checksum, Duration timeout);
 
     /** A package of what is installed, copied into a directory of this machine: for another node of the same version. */
     AgentPackage fetch(Path directory);
@@ -77,5 +77,5 @@ public interface AgentInstallation {
     void remove();
 
     /** Deletes what is neither installed nor the one before. */
-    void tidy();
+    void prune();
 }

@@ -26,22 +26,22 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
         /** A distribution directory, as the build leaves it in {@code agent/target/dist}, or an archive of one. */
         TREE("\u001f\u008b");
 
-        private final byte[] start;
+        private final byte[] magic;
 
-        Kind(String start) {
-            this.start = start.getBytes(StandardCharsets.ISO_8859_1);
+        Kind(String magic) {
+            this.magic = magic.getBytes(StandardCharsets.ISO_8859_1);
         }
 
-        private boolean begins(byte[] bytes) {
-            return bytes.length >= start.length && Arrays.equals(start, 0, start.length, bytes, 0, start.length);
+        private boolean matches(byte[] bytes) {
+            return bytes.length >= magic.length && Arrays.equals(magic, 0, magic.length, bytes, 0, magic.length);
         }
 
-        String word() {
+        String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    private static final int START_BYTES = 16;
+    private static final int HEADER_BYTES = 16;
 
     /** @throws CtlException when it is nothing that an agent can be installed from */
     public static AgentPackage of(Path given) throws IOException {
@@ -54,10 +54,10 @@ public record AgentPackage(Path path, AgentPackage.Kind kind) {
         }
         byte[] start;
         try (InputStream in = Files.newInputStream(path)) {
-            start = in.readNBytes(START_BYTES);
+            start = in.readNBytes(HEADER_BYTES);
         }
         return Arrays.stream(Kind.values())
-                .filter(kind -> kind.begins(start))
+                .filter(kind -> kind.matches(start))
                 .findFirst()
                 .map(kind -> new AgentPackage(path, kind))
                 .orElseThrow(() -> unknown(given));

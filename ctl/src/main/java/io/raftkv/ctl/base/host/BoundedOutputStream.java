@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Keeps the first bytes of a stream and remembers whether there were more. Thread-safe. */
 final class BoundedOutputStream extends OutputStream {
-    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream captured = new ByteArrayOutputStream();
     private final int bytesMax;
     private boolean overflow;
 
@@ -21,9 +21,9 @@ final class BoundedOutputStream extends OutputStream {
 
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
-        int room = Math.min(length, bytesMax - kept.size());
-        kept.write(bytes, offset, room);
-        overflow |= room < length;
+        int accepted = Math.min(length, bytesMax - captured.size());
+        captured.write(bytes, offset, accepted);
+        overflow |= accepted < length;
     }
 
     synchronized boolean isOverflow() {
@@ -31,7 +31,7 @@ final class BoundedOutputStream extends OutputStream {
     }
 
     synchronized byte[] bytes() {
-        return kept.toByteArray();
+        return captured.toByteArray();
     }
 
     /** For a person. */

@@ -15,7 +15,7 @@ public final class ChildProcess {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final Duration KILL_GRACE = Duration.ofMillis(500);
     /** How long to read after the process has ended: a child that it left behind may keep the pipe open forever. */
-    private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final Process process;
     private final BoundedOutputStream errors = new BoundedOutputStream(ERROR_BYTES_MAX);
@@ -33,41 +33,41 @@ public final class ChildProcess {
     static Optional<CommandExit> run(List<String> arguments, CommandInput input, OutputStream output, Duration timeout)
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(arguments));
-        CommandLocale.putInto(builder.environment());
+        CommandLocale.applyTo(builder.environment());
         ChildProcess child = new ChildProcess(builder.start());
-        Thread stop = new Thread(child::kill, "stop child process");
-        Runtime.getRuntime().addShutdownHook(stop);
+        Thread shutdownHook = new Thread(child::kill, "stop child process");
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
-            return child.finish(input, output, timeout);
+            return child.awaitExit(input, output, timeout);
         } finally {
             child.kill();
-            forget(stop);
+            removeShutdownHook(shutdownHook);
         }
     }
 
-    private static void forget(Thread hook) {
+    private static void removeShutdownHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
+        } catch (IllegalStateException shuttingDown) {
             // the hook is running
         }
     }
 
-    private Optional<CommandExit> finish(CommandInput input, OutputStream output, Duration timeout) {
+    private Optional<CommandExit> awaitExit(CommandInput input, OutputStream output, Duration timeout) {
         Thread feeder = DaemonThreads.start("feed child process", () -> feed(input));
         Thread reader = DaemonThreads.start("read child process", () -> pump(process.getInputStream(), output, true));
         Thread errorReader =
                 DaemonThreads.start("read errors child process", () -> pump(process.getErrorStream(), errors, false));
         try {
-            boolean ended = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (!ended) {
+            boolean exited = process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (!exited) {
                 kill();
             }
             feeder.interrupt();
-            reader.join(DRAIN_MAX.toMillis());
-            errorReader.join(DRAIN_MAX.toMillis());
+            reader.join(DRAIN_TIMEOUT.toMillis());
+            errorReader.join(DRAIN_TIMEOUT.toMillis());
             rethrow();
-            return ended ? Optional.of(new CommandExit(process.exitValue(), errors.redactedText())) : Optional.empty();
+            return exited ? Optional.of(new CommandExit(process.exitValue(), errors.redactedText())) : Optional.empty();
         } catch (InterruptedException e) {
             kill();
             Thread.currentThread().interrupt();
@@ -91,12 +91,12 @@ public final class ChildProcess {
     private void feed(CommandInput input) {
         try (OutputStream in = process.getOutputStream()) {
             input.writeTo(in);
-        } catch (IOException endedBefore) {
+        } catch (IOException exitedEarly) {
             // as said
         }
     }
 
-    private void pump(InputStream from, OutputStream to, boolean failureStops) {
+    private void pump(InputStream from, OutputStream to, boolean killOnFailure) {
         byte[] buffer = new byte[BUFFER_BYTES];
         while (true) {
             int length;
@@ -111,7 +111,7 @@ public final class ChildProcess {
             try {
                 to.write(buffer, 0, length);
             } catch (IOException | RuntimeException | Error failure) {
-                if (failureStops) {
+                if (killOnFailure) {
                     outputFailure = failure;
                     kill();
                 }

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 /** What a command reads from its standard input. */
 @FunctionalInterface
 public interface CommandInput {
-    CommandInput NOTHING = out -> {};
+    CommandInput EMPTY = out -> {};
 
     /**
      * Sends nothing, but stays open until the command has ended, so that the command notices when this process is

@@ -15,7 +15,7 @@ final class CommandLocale {
 
     private CommandLocale() {}
 
-    static void putInto(Map<String, String> environment) {
+    static void applyTo(Map<String, String> environment) {
         environment.put("LC_ALL", LOCALE);
         environment.put("LANGUAGE", UNTRANSLATED);
     }

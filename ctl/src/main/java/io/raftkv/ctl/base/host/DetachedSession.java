@@ -10,17 +10,17 @@ import java.util.List;
  * foreground, but a command that stops after the running step must not lose the processes of that step.
  */
 public final class DetachedSession {
-    private static final Path SESSION_LEADER = Path.of("/usr/bin/setsid");
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private DetachedSession() {}
 
     /** @return the command line that starts it so, with the same pid; where that cannot be, as it was */
     public static List<String> of(List<String> command) {
-        if (!Files.isExecutable(SESSION_LEADER)) {
+        if (!Files.isExecutable(SETSID)) {
             return command;
         }
-        List<String> words = new ArrayList<>(List.of(SESSION_LEADER.toString()));
-        words.addAll(command);
-        return words;
+        List<String> arguments = new ArrayList<>(List.of(SETSID.toString()));
+        arguments.addAll(command);
+        return arguments;
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param remedy that the agent gave with it
  */
 public record ExitReason(String cause, Optional<String> remedy) {
-    private static final int LINES = 50;
+    private static final int TAIL_LINES = 50;
     private static final int LENGTH_MAX = 300;
 
     /** Of the agent, of its JVM, and of systemd. */
@@ -22,7 +22,7 @@ public record ExitReason(String cause, Optional<String> remedy) {
                     + "|(?<memory>Terminating due to java\\.lang\\.OutOfMemoryError.*|killed by the OOM killer)"
                     + "|(?<link>Failed at step STATE_DIRECTORY )");
 
-    private static final ExitReason LINK = new ExitReason(
+    private static final ExitReason SYMLINK_FAILURE = new ExitReason(
             "systemd cannot set up /var/lib/raftkv, most likely because it is a symbolic link",
             Optional.of("on its host, run systemctl edit raftkv, and add two lines under [Service]: StateDirectory= and"
                     + " ReadWritePaths=/var/lib/raftkv"));
@@ -32,10 +32,10 @@ public record ExitReason(String cause, Optional<String> remedy) {
     public static Optional<ExitReason> of(HostService service) {
         ExitReason[] last = {null};
         try {
-            service.log(LogQuery.last(LINES), line -> {
+            service.log(LogQuery.last(TAIL_LINES), line -> {
                 Matcher reason = REASON.matcher(line);
                 if (reason.find()) {
-                    last[0] = in(reason);
+                    last[0] = parse(reason);
                 } else if (line.contains(STARTED)) {
                     last[0] = null; // who is killed leaves no word
                 }
@@ -46,9 +46,9 @@ public record ExitReason(String cause, Optional<String> remedy) {
         return Optional.ofNullable(last[0]);
     }
 
-    private static ExitReason in(Matcher reason) {
+    private static ExitReason parse(Matcher reason) {
         if (reason.group("link") != null) {
-            return LINK;
+            return SYMLINK_FAILURE;
         }
         String cause = reason.group("stop") != null
                 ? "stopped by " + reason.group("stop")

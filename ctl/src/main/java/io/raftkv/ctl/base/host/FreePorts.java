@@ -15,8 +15,8 @@ import java.util.random.RandomGenerator;
  * taken while an agent that listened there is down.
  */
 public final class FreePorts {
-    private static final int LOWEST = 20_000;
-    private static final int BEYOND = 32_000;
+    private static final int RANGE_START = 20_000;
+    private static final int RANGE_END = 32_000;
     private static final int ATTEMPTS_MAX = 10_000;
 
     private FreePorts() {}
@@ -28,10 +28,10 @@ public final class FreePorts {
         try {
             for (int attempt = 0; held.size() < count; attempt++) {
                 if (attempt == ATTEMPTS_MAX) {
-                    throw new IOException(
-                            "cannot find " + count + " free loopback ports between " + LOWEST + " and " + BEYOND);
+                    throw new IOException("cannot find " + count + " free loopback ports between " + RANGE_START
+                            + " and " + RANGE_END);
                 }
-                tryToHold(random.nextInt(LOWEST, BEYOND), held);
+                tryBind(random.nextInt(RANGE_START, RANGE_END), held);
             }
             return held.stream().map(ServerSocket::getLocalPort).toList();
         } finally {
@@ -41,12 +41,12 @@ public final class FreePorts {
         }
     }
 
-    private static void tryToHold(int port, List<ServerSocket> held) throws IOException {
+    private static void tryBind(int port, List<ServerSocket> held) throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
             held.add(socket);
-        } catch (IOException taken) {
+        } catch (IOException inUse) {
             socket.close();
         }
     }

@@ -36,7 +36,7 @@ public final class Host {
      *
      * @param name for messages
      */
-    public static Host here(String name) {
+    public static Host local(String name) {
         return new Host(name, new LocalCommandRunner(name), false);
     }
 
@@ -64,23 +64,23 @@ public final class Host {
 
     private CommandOutcome run(HostCommand command, int outputBytesMax) {
         BoundedOutputStream output = new BoundedOutputStream(outputBytesMax);
-        CommandExit ending = finish(command, output);
+        CommandExit exit = execute(command, output);
         if (output.isOverflow()) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    node + ": more than " + HumanSize.of(outputBytesMax) + " of output from " + command.words(),
+                    node + ": more than " + HumanSize.format(outputBytesMax) + " of output from " + command.describe(),
                     null);
         }
-        return new CommandOutcome(ending.exitStatus(), output.bytes(), ending.errors());
+        return new CommandOutcome(exit.exitStatus(), output.bytes(), exit.errors());
     }
 
     /** Its clock against that of this machine. */
     public ClockOffset clock() {
         long before = System.currentTimeMillis();
-        long there =
+        long hostMillis =
                 Long.parseLong(require(HostCommand.of("date", "+%s%3N")).text().strip());
         long after = System.currentTimeMillis();
-        return new ClockOffset(there - (before + after) / 2, (after - before + 1) / 2);
+        return new ClockOffset(hostMillis - (before + after) / 2, (after - before + 1) / 2);
     }
 
     /** Runs a program and hands on each line of its output as it comes. */
@@ -93,8 +93,8 @@ public final class Host {
 
     /** Runs a program and hands on its output as it is, however much it is. */
     public CommandOutcome pipe(HostCommand command, OutputStream output) {
-        CommandExit ending = finish(command, output);
-        return new CommandOutcome(ending.exitStatus(), new byte[0], ending.errors());
+        CommandExit exit = execute(command, output);
+        return new CommandOutcome(exit.exitStatus(), new byte[0], exit.errors());
     }
 
     /** As {@link #stream}, redacted for a person, of a program that must succeed. */
@@ -105,12 +105,12 @@ public final class Host {
         }
     }
 
-    private CommandExit finish(HostCommand command, OutputStream output) {
-        CommandExit ending = runner.run(command, output);
-        HostFailureClassifier.of(node, command, ending).ifPresent(problem -> {
+    private CommandExit execute(HostCommand command, OutputStream output) {
+        CommandExit exit = runner.run(command, output);
+        HostFailureClassifier.of(node, command, exit).ifPresent(problem -> {
             throw problem;
         });
-        return ending;
+        return exit;
     }
 
     /** Runs a program that must succeed. */
@@ -125,7 +125,7 @@ public final class Host {
     private HostException failed(HostCommand command, CommandOutcome outcome) {
         return new HostException(
                 HostProblem.HOST_COMMAND_FAILED,
-                node + ": " + command.words() + " exited with code " + outcome.exitStatus() + ": "
+                node + ": " + command.describe() + " exited with code " + outcome.exitStatus() + ": "
                         + HostFailureClassifier.lastLine(outcome.errors()),
                 null);
     }

@@ -37,40 +37,40 @@ final class HostAgentInstallation implements AgentInstallation {
 
     @Override
     public Optional<String> installed() {
-        return mark(run("installed", List.of(), TIMEOUT));
+        return checksum(run("installed", List.of(), TIMEOUT));
     }
 
     @Override
     public Optional<String> previous() {
-        return mark(run("previous", List.of(), TIMEOUT));
+        return checksum(run("previous", List.of(), TIMEOUT));
     }
 
-    private static Optional<String> mark(CommandOutcome outcome) {
+    private static Optional<String> checksum(CommandOutcome outcome) {
         return Optional.of(outcome.text().strip()).filter(text -> !text.isEmpty());
     }
 
     @Override
-    public String bring(AgentPackage brought, Duration timeout) {
+    public String stage(AgentPackage agentPackage, Duration timeout) {
         run("make_place", List.of(), TIMEOUT);
         try {
-            host.copy(brought.source(), brought.name(), HostFile.of(INCOMING, "600"), timeout);
+            host.copy(agentPackage.source(), agentPackage.name(), HostFile.of(INCOMING, "600"), timeout);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return run("take_in", List.of(brought.kind().word(), brought.name()), timeout)
+        return run("take_in", List.of(agentPackage.kind().label(), agentPackage.name()), timeout)
                 .text()
                 .strip();
     }
 
     @Override
-    public void keep() {
+    public void saveForRollback() {
         run("keep", List.of(), TIMEOUT);
     }
 
     @Override
-    public AgentBinaryReport examine(String mark) {
+    public AgentBinaryReport inspect(String checksum) {
         return AgentBinaryReport.parse(
-                host.node(), run("examine", List.of(mark), TIMEOUT).lines());
+                host.node(), run("examine", List.of(checksum), TIMEOUT).lines());
     }
 
     @Override
@@ -79,8 +79,8 @@ final class HostAgentInstallation implements AgentInstallation {
     }
 
     @Override
-    public List<String> exceptions(String mark) {
-        return run("exceptions", List.of(mark), TIMEOUT).lines();
+    public List<String> policyOverrides(String checksum) {
+        return run("exceptions", List.of(checksum), TIMEOUT).lines();
     }
 
     @Override
@@ -94,31 +94,31 @@ final class HostAgentInstallation implements AgentInstallation {
     }
 
     @Override
-    public String signToken(String name, Duration life) {
-        return run("sign_token", List.of(name, life.toSeconds() + "s"), TIMEOUT)
+    public String signToken(String name, Duration ttl) {
+        return run("sign_token", List.of(name, ttl.toSeconds() + "s"), TIMEOUT)
                 .text()
                 .strip();
     }
 
     @Override
-    public void awaitTurn(String mark, Duration timeout) {
-        run("await_turn", List.of(mark, String.valueOf(timeout.toSeconds())), timeout.plus(TIMEOUT));
+    public void awaitPackageManager(String checksum, Duration timeout) {
+        run("await_turn", List.of(checksum, String.valueOf(timeout.toSeconds())), timeout.plus(TIMEOUT));
     }
 
     @Override
-    public void install(String mark, Duration timeout) {
-        run("install_agent", List.of(mark), timeout);
+    public void install(String checksum, Duration timeout) {
+        run("install_agent", List.of(checksum), timeout);
     }
 
     @Override
     public AgentPackage fetch(Path directory) {
-        keep();
+        saveForRollback();
         Path file = directory.resolve("raftkv-agent");
         try (OutputStream out = Files.newOutputStream(file)) {
             HostCommand command = HostCommand.of(
                             "cat", "--", HOME + "/" + installed().orElseThrow() + "/package")
                     .asRoot(host.usesSudo())
-                    .within(TIMEOUT);
+                    .withTimeout(TIMEOUT);
             if (!host.pipe(command, out).isSuccess()) {
                 throw new HostException(
                         HostProblem.COPY_INCOMPLETE,
@@ -137,22 +137,23 @@ final class HostAgentInstallation implements AgentInstallation {
     }
 
     @Override
-    public void tidy() {
+    public void prune() {
         run("tidy", List.of(), TIMEOUT);
     }
 
     private CommandOutcome run(String function, List<String> arguments, Duration timeout) {
-        List<String> words = new ArrayList<>(List.of("sh", "-c", InstallScripts.ALL, "agent software", unit, function));
-        words.addAll(arguments);
-        CommandOutcome outcome = host.run(HostCommand.of(words.toArray(String[]::new))
+        List<String> commandLine =
+                new ArrayList<>(List.of("sh", "-c", InstallScripts.ALL, "agent software", unit, function));
+        commandLine.addAll(arguments);
+        CommandOutcome outcome = host.run(HostCommand.of(commandLine.toArray(String[]::new))
                 .asRoot(host.usesSudo())
-                .within(timeout));
+                .withTimeout(timeout));
         if (outcome.exitStatus() == REFUSED_STATUS) {
-            List<String> said = outcome.errors().lines().toList();
+            List<String> errorLines = outcome.errors().lines().toList();
             throw new HostException(
                     HostProblem.SOFTWARE_REFUSED,
-                    host.node() + ": " + said.get(said.size() - 2),
-                    said.get(said.size() - 1));
+                    host.node() + ": " + errorLines.get(errorLines.size() - 2),
+                    errorLines.get(errorLines.size() - 1));
         }
         if (!outcome.isSuccess()) {
             throw new HostException(
@@ -167,7 +168,7 @@ final class HostAgentInstallation implements AgentInstallation {
     static final class InstallScripts {
         private InstallScripts() {}
 
-        private static final String PLACES = """
+        private static final String PREAMBLE = """
             set -eu
             umask 077
             export LC_ALL=C
@@ -181,7 +182,7 @@ final class HostAgentInstallation implements AgentInstallation {
             """;
 
         /** The service's unit decides which program counts. With the package's unit, a single file wins. */
-        private static final String WHAT_IS_THERE = """
+        private static final String DETECT = """
             starts() {
                 systemctl show --property=ExecStart --value "$unit" | sed -n 's/^{ path=\\([^ ;]*\\).*/\\1/p' | head -n 1
             }
@@ -241,7 +242,7 @@ final class HostAgentInstallation implements AgentInstallation {
             }
             """;
 
-        private static final String BRING = """
+        private static final String STAGE = """
             make_place() { mkdir -p "$home"; }
             unpack() { # unpack KIND PACKAGE DIRECTORY
                 case $1 in
@@ -307,7 +308,7 @@ final class HostAgentInstallation implements AgentInstallation {
          * Package managers do not keep what they replace. A .deb can be made again of what is installed; an .rpm has to be
          * found.
          */
-        private static final String KEEP = """
+        private static final String SAVE_FOR_ROLLBACK = """
             keep() {
                 mark=$(installed)
                 [ -n "$mark" ] && [ ! -d "$home/$mark" ] || return 0
@@ -364,7 +365,7 @@ final class HostAgentInstallation implements AgentInstallation {
             """;
 
         /** As the service sees it: its variables come from its unit, and from files that only systemd reads correctly. */
-        private static final String EXAMINE = """
+        private static final String INSPECT = """
             environment() { # options of systemd-run, one on each line
                 systemctl show --property=EnvironmentFiles --value "$unit" |
                     sed -n 's/ (ignore_errors=[a-z]*)$//; s/^\\//--property=EnvironmentFile=-&/p'
@@ -509,6 +510,6 @@ final class HostAgentInstallation implements AgentInstallation {
             }
             """;
 
-        static final String ALL = PLACES + WHAT_IS_THERE + BRING + KEEP + EXAMINE + INSTALL + "\"$@\"\n";
+        static final String ALL = PREAMBLE + DETECT + STAGE + SAVE_FOR_ROLLBACK + INSPECT + INSTALL + "\"$@\"\n";
     }
 }

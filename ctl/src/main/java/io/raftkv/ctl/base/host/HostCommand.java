@@ -34,28 +34,28 @@ public record HostCommand(List<String> arguments, boolean asRoot, CommandInput i
     }
 
     public static HostCommand of(String... arguments) {
-        return new HostCommand(List.of(arguments), false, CommandInput.NOTHING, TIMEOUT);
+        return new HostCommand(List.of(arguments), false, CommandInput.EMPTY, TIMEOUT);
     }
 
     public HostCommand asRoot(boolean root) {
         return new HostCommand(arguments, root, input, timeout);
     }
 
-    public HostCommand reading(CommandInput from) {
+    public HostCommand withInput(CommandInput from) {
         return new HostCommand(arguments, asRoot, from, timeout);
     }
 
-    public HostCommand within(Duration time) {
+    public HostCommand withTimeout(Duration time) {
         return new HostCommand(arguments, asRoot, input, time);
     }
 
     /** For somebody to paste into a shell. */
-    public String line() {
+    public String toShellLine() {
         return PosixQuoting.line(arguments);
     }
 
     /** For messages: what a person would have typed, without what is secret. */
-    String words() {
+    String describe() {
         String joined = arguments.get(0).equals("sh") && arguments.size() > 3
                 ? String.join(
                         " ", arguments.subList(3, arguments.size())) // the script is ours, its name says what it does

@@ -28,12 +28,12 @@ import java.util.zip.ZipEntry;
  */
 public final class HostDataMover implements DataMover {
     /** Of this machine, with the rights of this user. */
-    public static final DataMover HERE = HostDataMover::here;
+    public static final DataMover LOCAL = HostDataMover::moveLocally;
 
     private static final List<String> PACKAGES = List.of("api", "datadir", "disk", "util");
 
     /** Root may only run what nobody else could have written. */
-    private static final String BROUGHT = """
+    private static final String UPLOAD_AND_RUN_SCRIPT = """
             set -eu
             umask 077
             place=$(mktemp -d)
@@ -48,10 +48,10 @@ public final class HostDataMover implements DataMover {
 
     HostDataMover(Host host) {
         this.host = host;
-        this.agent = new OfflineAgentRunner(host, "raftkv-agent", host.usesSudo()).throwaway();
+        this.agent = new OfflineAgentRunner(host, "raftkv-agent", host.usesSudo()).exitWithParent();
     }
 
-    private static Optional<Path> here(DataMove move, DataLocation place) throws IOException {
+    private static Optional<Path> moveLocally(DataMove move, DataLocation place) throws IOException {
         try {
             return LocalDataMover.of(LocalDataMover.FILES).move(move, place);
         } catch (OfflineException e) {
@@ -67,41 +67,41 @@ public final class HostDataMover implements DataMover {
         try {
             agent.run(arguments, kept::add);
         } catch (CtlException e) {
-            if (!isUnknown(e)) {
+            if (!isUnsupported(e)) {
                 throw e;
             }
-            arguments.addAll(0, List.of("sh", "-c", BROUGHT));
+            arguments.addAll(0, List.of("sh", "-c", UPLOAD_AND_RUN_SCRIPT));
             agent.run(
                     host.privileged(arguments.toArray(String[]::new))
-                            .reading(HostDataMover::writeProgram)
-                            .within(HostCommand.NO_LIMIT),
+                            .withInput(HostDataMover::writeJar)
+                            .withTimeout(HostCommand.NO_LIMIT),
                     kept::add);
         }
         return kept.stream().findFirst().map(Path::of);
     }
 
-    private static boolean isUnknown(CtlException e) {
+    private static boolean isUnsupported(CtlException e) {
         return e.exitCode() == ExitCode.USAGE
-                || e instanceof HostException there && there.problem() == HostProblem.COMMAND_NOT_FOUND;
+                || e instanceof HostException hostError && hostError.problem() == HostProblem.COMMAND_NOT_FOUND;
     }
 
     /** From the jar that this program runs from, or from a build that was not packaged. */
-    private static void writeProgram(OutputStream out) throws IOException {
+    private static void writeJar(OutputStream out) throws IOException {
         Path code = Path.of(URI.create(MoveProgram.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toString()));
         if (Files.isDirectory(code)) {
-            writeProgram(code, out);
+            writeJar(code, out);
             return;
         }
         try (FileSystem jar = FileSystems.newFileSystem(code)) {
-            writeProgram(jar.getPath("/"), out);
+            writeJar(jar.getPath("/"), out);
         }
     }
 
-    private static void writeProgram(Path classes, OutputStream out) throws IOException {
+    private static void writeJar(Path classes, OutputStream out) throws IOException {
         try (JarOutputStream jar = new JarOutputStream(out)) {
             for (String name : PACKAGES) {
                 try (Stream<Path> files =

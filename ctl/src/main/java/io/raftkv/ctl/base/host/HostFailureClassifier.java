@@ -10,7 +10,7 @@ final class HostFailureClassifier {
             Pattern.compile("(?m)^sudo: .*(password is required|terminal is required"
                     + "|no tty present|must have a tty|unable to (read|stat)|no valid sudoers|effective uid)"
                     + "|is not in the sudoers file|^Sorry, user .* is not allowed to execute|may not run sudo on");
-    private static final Pattern SUDO_WANTS_TERMINAL = Pattern.compile("(?m)^sudo: .*must have a tty");
+    private static final Pattern SUDO_REQUIRES_TTY = Pattern.compile("(?m)^sudo: .*must have a tty");
     private static final Pattern SUDO_NOT_FOUND = Pattern.compile("(?m)^sudo: (\\S+): command not found$");
     private static final Pattern NO_SUDO = Pattern.compile("exec: sudo: not found|sudo: (command )?not found");
     private static final Pattern DISK_FULL = Pattern.compile("No space left on device|Disk quota exceeded");
@@ -21,9 +21,9 @@ final class HostFailureClassifier {
     private HostFailureClassifier() {}
 
     /** @return empty when the program itself has to say what was wrong */
-    static Optional<HostException> of(String node, HostCommand command, CommandExit ending) {
-        String errors = ending.errors();
-        if (ending.exitStatus() == 0) {
+    static Optional<HostException> of(String node, HostCommand command, CommandExit exit) {
+        String errors = exit.errors();
+        if (exit.exitStatus() == 0) {
             return Optional.empty();
         }
         if (command.asRoot() && NO_SUDO.matcher(errors).find()) {
@@ -32,7 +32,7 @@ final class HostFailureClassifier {
                     node + ": sudo is not installed",
                     "install sudo there, or log in as root");
         }
-        if (command.asRoot() && SUDO_WANTS_TERMINAL.matcher(errors).find()) {
+        if (command.asRoot() && SUDO_REQUIRES_TTY.matcher(errors).find()) {
             return problem(
                     HostProblem.SUDO_REFUSED,
                     node + ": sudo requires a terminal on the host: " + lastLine(errors),
@@ -41,10 +41,10 @@ final class HostFailureClassifier {
         if (command.asRoot() && SUDO_REFUSED.matcher(errors).find()) {
             return problem(
                     HostProblem.SUDO_REFUSED,
-                    node + ": sudo does not let this user run " + command.words() + ": " + lastLine(errors),
+                    node + ": sudo does not let this user run " + command.describe() + ": " + lastLine(errors),
                     "allow sudo without a password, in /etc/sudoers.d on the host: USER ALL=(root) NOPASSWD: ALL");
         }
-        if (ending.exitStatus() == NOT_FOUND_STATUS
+        if (exit.exitStatus() == NOT_FOUND_STATUS
                 || SUDO_NOT_FOUND.matcher(errors).find()) {
             String program = command.arguments().get(0);
             return problem(

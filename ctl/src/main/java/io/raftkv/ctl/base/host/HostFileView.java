@@ -24,7 +24,7 @@ public final class HostFileView implements FileView {
      * {@code test -e} also says no to who may not look. What {@code stat} says is read there, of that program alone and in
      * its own language: words of a shell or of sudo on the way mean nothing here.
      */
-    private static final String LOOK = """
+    private static final String EXISTS = """
             LC_ALL=C; export LC_ALL
             problem=$(stat -- "$1" 2>&1 >/dev/null) && exit 0
             case $problem in *": No such file or directory") exit 66 ;; esac
@@ -69,19 +69,19 @@ public final class HostFileView implements FileView {
 
     @Override
     public boolean exists(Path path) throws IOException {
-        return ask(LOOK, path, Set.of()).isPresent();
+        return runScript(EXISTS, path, Set.of()).isPresent();
     }
 
     @Override
     public boolean isMountPoint(Path directory) throws IOException {
         String text = require(MOUNTS, directory);
         int end = text.indexOf('\0');
-        return MountPoints.parse(text.substring(end + 1)).has(Path.of(text.substring(0, end)));
+        return MountPoints.parse(text.substring(end + 1)).contains(Path.of(text.substring(0, end)));
     }
 
     @Override
     public Optional<Path> linkTarget(Path path) throws IOException {
-        return ask(LINK_TARGET, path, Set.of()).map(String::strip).map(Path::of);
+        return runScript(LINK_TARGET, path, Set.of()).map(String::strip).map(Path::of);
     }
 
     @Override
@@ -98,20 +98,20 @@ public final class HostFileView implements FileView {
 
     @Override
     public boolean hasContents(Path directory, Set<String> except) throws IOException {
-        return ask(HAS_CONTENTS, directory, except).isPresent();
+        return runScript(HAS_CONTENTS, directory, except).isPresent();
     }
 
     private String require(String script, Path path) throws IOException {
-        return ask(script, path, Set.of()).orElseThrow();
+        return runScript(script, path, Set.of()).orElseThrow();
     }
 
     /** @return what the script printed; empty when it says that there is none */
-    private Optional<String> ask(String script, Path path, Set<String> names) throws IOException {
+    private Optional<String> runScript(String script, Path path, Set<String> names) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("sh", "-c", script, "look at", path.toString()));
         arguments.addAll(names);
         CommandOutcome outcome = host.run(HostCommand.of(arguments.toArray(String[]::new))
                 .asRoot(host.usesSudo())
-                .within(TIMEOUT));
+                .withTimeout(TIMEOUT));
         if (outcome.exitStatus() == ABSENT) {
             return Optional.empty();
         }

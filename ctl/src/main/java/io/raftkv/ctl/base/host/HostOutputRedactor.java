@@ -15,7 +15,7 @@ public final class HostOutputRedactor {
     private static final Pattern ASSIGNMENT =
             Pattern.compile("(?i)([A-Z0-9_.-]*(?:secret|password|passwd|token|api_?key)[A-Z0-9_.-]*[\"']?\\s*[=:]\\s*)"
                     + "(\"[^\"]*\"|'[^']*'|[^\\s,;]+)");
-    private static final Pattern IN_ADDRESS = Pattern.compile("(://[^\\s/:@]*:)[^\\s/@]+(@)");
+    private static final Pattern URL_PASSWORD = Pattern.compile("(://[^\\s/:@]*:)[^\\s/@]+(@)");
 
     private HostOutputRedactor() {}
 
@@ -24,6 +24,6 @@ public final class HostOutputRedactor {
         safe = BEARER.matcher(safe).replaceAll("$1" + MASK);
         safe = TOKEN.matcher(safe).replaceAll(MASK);
         safe = ASSIGNMENT.matcher(safe).replaceAll("$1" + MASK);
-        return IN_ADDRESS.matcher(safe).replaceAll("$1" + MASK + "$2");
+        return URL_PASSWORD.matcher(safe).replaceAll("$1" + MASK + "$2");
     }
 }

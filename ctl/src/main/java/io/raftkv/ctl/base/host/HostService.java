@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * to start what runs and to stop what is down does nothing.
  */
 public interface HostService {
-    Path PACKAGED_SETTINGS = Path.of("/etc/raftkv");
+    Path DEFAULT_CONFIG_DIRECTORY = Path.of("/etc/raftkv");
 
     /** Starts it and returns when the agent answers. */
     void start(Duration timeout);
@@ -24,12 +24,12 @@ public interface HostService {
         return false;
     }
 
-    /** @param starts whether its machine shall start it when it boots; what runs now stays as it is */
-    default void startAtBoot(boolean starts) {}
+    /** @param enabled whether its machine shall start it when it boots; what runs now stays as it is */
+    default void setStartsAtBoot(boolean enabled) {}
 
     /** Where its {@code config.yaml}, {@code raftkv.env} and {@code tls/} are. */
-    default Path settingsDirectory() {
-        return PACKAGED_SETTINGS;
+    default Path configDirectory() {
+        return DEFAULT_CONFIG_DIRECTORY;
     }
 
     /** The program that it starts. */

@@ -15,14 +15,14 @@ public final class Hosts implements AutoCloseable {
     public static final String SSH_PROGRAM = "RAFTKVCTL_SSH";
 
     private final Map<String, String> environment;
-    private final Function<NodeEntry, Optional<HostService>> others;
+    private final Function<NodeEntry, Optional<HostService>> serviceLookup;
     private final Map<String, Host> hosts = new HashMap<>();
     private SshConnections connections;
 
-    /** @param others finds the service of a node that systemd does not look after */
-    public Hosts(Map<String, String> environment, Function<NodeEntry, Optional<HostService>> others) {
+    /** @param serviceLookup finds the service of a node that systemd does not look after */
+    public Hosts(Map<String, String> environment, Function<NodeEntry, Optional<HostService>> serviceLookup) {
         this.environment = Map.copyOf(environment);
-        this.others = others;
+        this.serviceLookup = serviceLookup;
     }
 
     /** Connects to nothing yet. */
@@ -32,12 +32,12 @@ public final class Hosts implements AutoCloseable {
 
     /** Where this program runs; it need not be a node. */
     public Host thisMachine() {
-        return Host.here(Host.THIS_MACHINE);
+        return Host.local(Host.THIS_MACHINE);
     }
 
     /** Connects to nothing yet. */
     public HostService service(NodeEntry node) {
-        Optional<HostService> other = node.isLocal() ? others.apply(node) : Optional.empty();
+        Optional<HostService> other = node.isLocal() ? serviceLookup.apply(node) : Optional.empty();
         return other.orElseGet(() -> new SystemdService(host(node), node.serviceName()));
     }
 
@@ -45,19 +45,19 @@ public final class Hosts implements AutoCloseable {
      * What a person types on this machine to run a line of a shell on that of a node, with root's rights where this
      * program would take them.
      */
-    public String byHand(NodeEntry node, String line) {
-        String there = node.sudo() ? "sudo " + line : line;
+    public String manualCommand(NodeEntry node, String line) {
+        String hostLine = node.sudo() ? "sudo " + line : line;
         if (node.isLocal()) {
-            return there;
+            return hostLine;
         }
-        String quoted = there.matches("[A-Za-z0-9_@%+:,./ -]+") ? there : PosixQuoting.argument(there);
+        String quoted = hostLine.matches("[A-Za-z0-9_@%+:,./ -]+") ? hostLine : PosixQuoting.argument(hostLine);
         return "ssh " + value(SSH_CONFIG).map(file -> "-F " + file + " ").orElse("")
                 + node.ssh().orElseThrow() + " " + quoted;
     }
 
     /** Checks whether a playground runs the node, instead of systemd. */
     public boolean isPlayground(NodeEntry node) {
-        return node.isLocal() && others.apply(node).isPresent();
+        return node.isLocal() && serviceLookup.apply(node).isPresent();
     }
 
     /** Returns the agent's offline commands on the node's host. */

@@ -16,16 +16,16 @@ final class LocalCommandRunner implements CommandRunner {
 
     @Override
     public CommandExit run(HostCommand command, OutputStream output) {
-        Optional<CommandExit> ending;
+        Optional<CommandExit> exit;
         try {
-            ending = ChildProcess.run(ShellWrapper.wrap(command), command.input(), output, command.timeout());
+            exit = ChildProcess.run(ShellWrapper.wrap(command), command.input(), output, command.timeout());
         } catch (IOException e) {
             throw new HostException(
-                    HostProblem.COMMAND_NOT_FOUND, node + ": cannot start " + command.words(), e.getMessage(), e);
+                    HostProblem.COMMAND_NOT_FOUND, node + ": cannot start " + command.describe(), e.getMessage(), e);
         }
-        return ending.orElseThrow(() -> new HostException(
+        return exit.orElseThrow(() -> new HostException(
                 HostProblem.HOST_TIMEOUT,
-                node + ": timed out after " + HumanDuration.of(command.timeout()) + ": " + command.words()
+                node + ": timed out after " + HumanDuration.format(command.timeout()) + ": " + command.describe()
                         + "; the command was stopped, unless it runs as root",
                 "check what it did before you retry"));
     }

@@ -14,14 +14,14 @@ import java.util.Optional;
 /** The files of a node on its machine, and the way to move its data directory there. */
 public record NodeFiles(FileView view, DataMover mover) {
     /** Of this machine, with the rights of this user. */
-    public static final NodeFiles HERE = new NodeFiles(LocalDataMover.FILES, HostDataMover.HERE);
+    public static final NodeFiles LOCAL = new NodeFiles(LocalDataMover.FILES, HostDataMover.LOCAL);
 
     public static NodeFiles of(Host host) {
         return new NodeFiles(new HostFileView(host), new HostDataMover(host));
     }
 
-    public MovableDataDirectory data(DataLocation place) {
-        return new MovableDataDirectory(view, mover, place);
+    public MovableDataDirectory data(DataLocation location) {
+        return new MovableDataDirectory(view, mover, location);
     }
 
     /**
@@ -30,18 +30,18 @@ public record NodeFiles(FileView view, DataMover mover) {
      * @return empty when there is none
      * @throws io.raftkv.ctl.base.output.CtlException for a link to a directory that can be renamed
      */
-    public Optional<Path> asideFor(Path data) throws IOException {
+    public Optional<Path> setAsidePath(Path data) throws IOException {
         try {
-            return MovableDataDirectory.asideFor(view, data, Instant.now());
+            return MovableDataDirectory.setAsidePath(view, data, Instant.now());
         } catch (OfflineException e) {
             throw OfflineAgentRunner.failure(e);
         }
     }
 
     /** The same, for the data of a member that the cluster goes on without. */
-    public Optional<Path> asideForRemoved(Path data) throws IOException {
+    public Optional<Path> setAsidePathForRemoved(Path data) throws IOException {
         try {
-            return MovableDataDirectory.asideForRemoved(view, data, Instant.now());
+            return MovableDataDirectory.setAsidePathForRemoved(view, data, Instant.now());
         } catch (OfflineException e) {
             throw OfflineAgentRunner.failure(e);
         }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /** {@code raftkv-agent offline …} on one machine. Its exit codes become those of raftkvctl. */
 public final class OfflineAgentRunner {
-    private static final String NAME = "raftkv-agent: ";
-    private static final String REMEDY = "  try: ";
+    private static final String MESSAGE_PREFIX = "raftkv-agent: ";
+    private static final String REMEDY_PREFIX = "  try: ";
 
     /** By number: in a container the account need not have a name. Who is not root can only be the owner already. */
     private static final String AS_OWNER = """
@@ -31,30 +31,30 @@ public final class OfflineAgentRunner {
     private final String program;
     private final boolean asRoot;
     private final List<String> prefix;
-    private final boolean throwaway;
+    private final boolean exitWithParent;
 
     /** @param program its path, or its name where the host's PATH has it */
     public OfflineAgentRunner(Host host, String program, boolean asRoot) {
         this(host, program, asRoot, List.of(), false);
     }
 
-    private OfflineAgentRunner(Host host, String program, boolean asRoot, List<String> prefix, boolean throwaway) {
+    private OfflineAgentRunner(Host host, String program, boolean asRoot, List<String> prefix, boolean exitWithParent) {
         this.host = host;
         this.program = program;
         this.asRoot = asRoot;
         this.prefix = List.copyOf(prefix);
-        this.throwaway = throwaway;
+        this.exitWithParent = exitWithParent;
     }
 
     /** The same, with commands that end when this process does, also when it is killed. */
-    public OfflineAgentRunner throwaway() {
+    public OfflineAgentRunner exitWithParent() {
         return new OfflineAgentRunner(host, program, asRoot, prefix, true);
     }
 
     /** The same program as the user whom a data directory belongs to: what it writes there, the agent must replace. */
     public OfflineAgentRunner asOwnerOf(String directory) {
         List<String> asOwner = List.of("sh", "-c", AS_OWNER, program, directory);
-        return new OfflineAgentRunner(host, program, asRoot, asOwner, throwaway);
+        return new OfflineAgentRunner(host, program, asRoot, asOwner, exitWithParent);
     }
 
     /**
@@ -68,18 +68,18 @@ public final class OfflineAgentRunner {
     }
 
     OfflineRunResult run(HostCommand command, Consumer<String> lines) {
-        boolean[] answered = {false};
+        boolean[] hasOutput = {false};
         CommandOutcome outcome = host.stream(command, line -> {
-            answered[0] = true;
+            hasOutput[0] = true;
             lines.accept(line);
         });
         ExitCode exitCode = exitCode(outcome.exitStatus());
         List<String> errors = errors(outcome);
-        if (exitCode != ExitCode.OK && !answered[0]) {
+        if (exitCode != ExitCode.OK && !hasOutput[0]) {
             throw failure(exitCode, errors);
         }
         return new OfflineRunResult(
-                exitCode, errors.stream().map(OfflineAgentRunner::withoutName).toList());
+                exitCode, errors.stream().map(OfflineAgentRunner::stripPrefix).toList());
     }
 
     /**
@@ -108,9 +108,9 @@ public final class OfflineAgentRunner {
     HostCommand command(List<String> arguments) {
         List<String> command = new ArrayList<>(prefix);
         command.add(program);
-        command.addAll(throwaway ? List.of("--throwaway", "offline") : List.of("offline"));
+        command.addAll(exitWithParent ? List.of("--throwaway", "offline") : List.of("offline"));
         command.addAll(arguments);
-        CommandInput input = throwaway ? CommandInput.HELD_OPEN : CommandInput.NOTHING;
+        CommandInput input = exitWithParent ? CommandInput.HELD_OPEN : CommandInput.EMPTY;
         return new HostCommand(command, asRoot, input, HostCommand.NO_LIMIT);
     }
 
@@ -122,12 +122,12 @@ public final class OfflineAgentRunner {
         return Arrays.stream(AgentExitCode.values())
                 .filter(code -> code.value() == status)
                 .findFirst()
-                .map(OfflineAgentRunner::translated)
+                .map(OfflineAgentRunner::translate)
                 .orElse(ExitCode.FAILURE); // of a shell, for example
     }
 
     /** By meaning: the same number can mean something else here. */
-    private static ExitCode translated(AgentExitCode code) {
+    private static ExitCode translate(AgentExitCode code) {
         return switch (code) {
             case OK -> ExitCode.OK;
             case USAGE -> ExitCode.USAGE;
@@ -146,7 +146,7 @@ public final class OfflineAgentRunner {
     /** Of a move that this process has tried itself. */
     static CtlException failure(OfflineException e) {
         return new CtlException(
-                translated(e.exitCode()), e.getMessage(), e.remedy().orElse(null), e);
+                translate(e.exitCode()), e.getMessage(), e.remedy().orElse(null), e);
     }
 
     private CtlException failure(ExitCode exitCode, List<String> errors) {
@@ -158,21 +158,21 @@ public final class OfflineAgentRunner {
             return structured.get();
         }
         String reason = errors.stream()
-                .filter(line -> line.startsWith(NAME))
+                .filter(line -> line.startsWith(MESSAGE_PREFIX))
                 .findFirst()
-                .map(OfflineAgentRunner::withoutName)
+                .map(OfflineAgentRunner::stripPrefix)
                 .orElse(program + " offline exited with code " + exitCode.value()
                         + (errors.isEmpty() ? "" : ": " + errors.get(0)));
         String remedy = errors.stream()
-                .filter(line -> line.startsWith(REMEDY))
+                .filter(line -> line.startsWith(REMEDY_PREFIX))
                 .findFirst()
-                .map(line -> line.substring(REMEDY.length()))
+                .map(line -> line.substring(REMEDY_PREFIX.length()))
                 .orElse(null);
-        return new CtlException(exitCode, there(reason), remedy);
+        return new CtlException(exitCode, withHostName(reason), remedy);
     }
 
     /** Names the host that has the problem, because several may have been asked. */
-    private String there(String reason) {
+    private String withHostName(String reason) {
         return host.node().equals(Host.THIS_MACHINE) ? reason : host.node() + ": " + reason;
     }
 
@@ -181,14 +181,14 @@ public final class OfflineAgentRunner {
             JsonNode error = Json.mapper().readTree(line);
             return Optional.of(new CtlException(
                     exitCode,
-                    there(error.path("error").asText()),
+                    withHostName(error.path("error").asText()),
                     error.path("remedy").asText(null)));
-        } catch (JsonProcessingException notOurs) {
+        } catch (JsonProcessingException notJson) {
             return Optional.empty();
         }
     }
 
-    private static String withoutName(String line) {
-        return line.startsWith(NAME) ? line.substring(NAME.length()) : line;
+    private static String stripPrefix(String line) {
+        return line.startsWith(MESSAGE_PREFIX) ? line.substring(MESSAGE_PREFIX.length()) : line;
     }
 }

@@ -12,24 +12,24 @@ import java.util.concurrent.CompletionException;
  * ends. If it ended too early, because the connection to its host was lost or its program cannot wait, it is run again.
  */
 public final class PrestartedCommand implements Closeable {
-    private static final String WAITING = "--when-told";
+    private static final String WAIT_OPTION = "--when-told";
 
     private final OfflineAgentRunner agent;
     private final List<String> arguments;
-    private final CompletableFuture<Boolean> word = new CompletableFuture<>();
-    private final CompletableFuture<String> answer;
+    private final CompletableFuture<Boolean> startSignal = new CompletableFuture<>();
+    private final CompletableFuture<String> result;
 
     PrestartedCommand(OfflineAgentRunner agent, List<String> arguments) {
         this.agent = agent;
         this.arguments = List.copyOf(arguments);
         List<String> waiting = new ArrayList<>(arguments);
-        waiting.add(1, WAITING);
-        HostCommand command = agent.command(waiting).reading(input -> {
-            if (word.join()) {
+        waiting.add(1, WAIT_OPTION);
+        HostCommand command = agent.command(waiting).withInput(input -> {
+            if (startSignal.join()) {
                 input.write('\n');
             }
         });
-        answer = CompletableFuture.supplyAsync(() -> run(command), PrestartedCommand::start);
+        result = CompletableFuture.supplyAsync(() -> run(command), PrestartedCommand::start);
     }
 
     private String run(HostCommand command) {
@@ -48,13 +48,13 @@ public final class PrestartedCommand implements Closeable {
      * @return what it printed
      * @throws io.raftkv.ctl.base.output.CtlException if there is no result, with the agent's reason and remedy
      */
-    public String go() {
-        if (answer.isDone()) {
+    public String execute() {
+        if (result.isDone()) {
             return run(agent.command(arguments));
         }
-        word.complete(true);
+        startSignal.complete(true);
         try {
-            return answer.join();
+            return result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
@@ -62,6 +62,6 @@ public final class PrestartedCommand implements Closeable {
 
     @Override
     public void close() {
-        word.complete(false);
+        startSignal.complete(false);
     }
 }

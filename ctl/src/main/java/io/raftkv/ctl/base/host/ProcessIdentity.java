@@ -25,7 +25,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         if (stat.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new ProcessIdentity(pid, stat.get().startTicks(), bootOfThisMachine()));
+        return Optional.of(new ProcessIdentity(pid, stat.get().startTicks(), currentBootId()));
     }
 
     /**
@@ -33,8 +33,8 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
      *
      * @return empty when there is none
      */
-    public static Optional<ProcessIdentity> withArguments(List<String> words) throws IOException {
-        byte[] bytes = ('\0' + String.join("\0", words) + '\0').getBytes(StandardCharsets.UTF_8);
+    public static Optional<ProcessIdentity> findByArguments(List<String> arguments) throws IOException {
+        byte[] bytes = ('\0' + String.join("\0", arguments) + '\0').getBytes(StandardCharsets.UTF_8);
         String wanted = new String(bytes, StandardCharsets.ISO_8859_1);
         try (Stream<Path> processes = Files.list(PROCESSES)) {
             for (Path process : (Iterable<Path>) processes::iterator) {
@@ -55,7 +55,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
     private static String commandLine(Path process) {
         try {
             return Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1);
-        } catch (IOException endedMeanwhile) {
+        } catch (IOException exited) {
             return "";
         }
     }
@@ -75,7 +75,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
 
     /** @return the state of this very process, empty when it has ended, whoever has its pid now */
     public Optional<LiveProcessState> state() throws IOException {
-        if (!bootId.equals(bootOfThisMachine())) {
+        if (!bootId.equals(currentBootId())) {
             return Optional.empty();
         }
         return Stat.read(pid).filter(stat -> stat.startTicks() == startTicks).map(Stat::state);
@@ -86,7 +86,7 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
         return of(ProcessHandle.current().pid()).orElseThrow(() -> new IOException("/proc does not show this process"));
     }
 
-    private static String bootOfThisMachine() throws IOException {
+    private static String currentBootId() throws IOException {
         return Files.readString(BOOT_ID).strip();
     }
 
@@ -103,9 +103,9 @@ public record ProcessIdentity(long pid, long startTicks, String bootId) {
                 line = Files.readString(PROCESSES.resolve(pid + "/stat"));
             } catch (NoSuchFileException gone) {
                 return Optional.empty();
-            } catch (IOException endedWhileReading) {
+            } catch (IOException readFailure) {
                 if (Files.exists(PROCESSES.resolve(Long.toString(pid)))) {
-                    throw endedWhileReading;
+                    throw readFailure;
                 }
                 return Optional.empty();
             }

@@ -18,14 +18,14 @@ import java.util.Optional;
  */
 public record RemoteFile(Host host, String path) {
     private static final int BYTES_MAX = 1 << 20;
-    private static final Duration COPY_MAX = Duration.ofMinutes(1);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(1);
 
     public byte[] bytes() {
         return host.read(path, BYTES_MAX);
     }
 
     /** @return empty where there is none */
-    public Optional<byte[]> bytesIfAny() {
+    public Optional<byte[]> bytesIfExists() {
         try {
             return Optional.of(bytes());
         } catch (HostException e) {
@@ -37,7 +37,7 @@ public record RemoteFile(Host host, String path) {
     }
 
     /** However it was saved. */
-    public String decoded(byte[] saved) {
+    public String decode(byte[] saved) {
         try {
             return TextFile.decode(path, saved);
         } catch (IOException e) {
@@ -46,48 +46,48 @@ public record RemoteFile(Host host, String path) {
     }
 
     public String text() {
-        return decoded(bytes());
+        return decode(bytes());
     }
 
     public ConfigFile settings() {
         return ConfigFile.read(path, bytes());
     }
 
-    public RemoteFilePermissions rights() {
-        String[] found = host.require(host.privileged("stat", "-L", "-c", "%a %u:%g", "--", path))
+    public RemoteFilePermissions permissions() {
+        String[] fields = host.require(host.privileged("stat", "-L", "-c", "%a %u:%g", "--", path))
                 .text()
                 .strip()
                 .split(" ");
-        return new RemoteFilePermissions(found[0], found[1]);
+        return new RemoteFilePermissions(fields[0], fields[1]);
     }
 
     /** The file that this one leads to, if it is a link: to write there leaves the link as it is. */
-    public RemoteFile followed() {
+    public RemoteFile resolveLinks() {
         String target = host.require(
                         HostCommand.of("readlink", "-e", "--", path).asRoot(host.usesSudo()))
                 .text();
         return new RemoteFile(host, target.lines().findFirst().orElse(path));
     }
 
-    public RemoteFile beside(String suffix) {
+    public RemoteFile withSuffix(String suffix) {
         return new RemoteFile(host, path + suffix);
     }
 
     /** Whole or not at all. */
-    public void write(byte[] bytes, RemoteFilePermissions rights) {
+    public void write(byte[] bytes, RemoteFilePermissions permissions) {
         try {
             host.copy(
                     () -> new ByteArrayInputStream(bytes),
                     "the configuration",
-                    new HostFile(path, rights.mode(), Optional.of(rights.owner())),
-                    COPY_MAX);
+                    new HostFile(path, permissions.mode(), Optional.of(permissions.owner())),
+                    COPY_TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    public void write(String text, RemoteFilePermissions rights) {
-        write(text.getBytes(StandardCharsets.UTF_8), rights);
+    public void write(String text, RemoteFilePermissions permissions) {
+        write(text.getBytes(StandardCharsets.UTF_8), permissions);
     }
 
     public void delete() {
@@ -95,13 +95,13 @@ public record RemoteFile(Host host, String path) {
     }
 
     /** @return why the agent there would not start with this text in this place, in its own words; empty if it would */
-    public List<String> problemsWith(String text, RemoteFilePermissions rights, AgentInstallation agent) {
-        RemoteFile trial = beside(".next");
+    public List<String> validate(String text, RemoteFilePermissions permissions, AgentInstallation agent) {
+        RemoteFile candidate = withSuffix(".next");
         try {
-            trial.write(text, rights);
-            return agent.validate(trial.path());
+            candidate.write(text, permissions);
+            return agent.validate(candidate.path());
         } finally {
-            trial.delete();
+            candidate.delete();
         }
     }
 }

@@ -6,5 +6,5 @@ package io.raftkv.ctl.base.host;
  */
 public record RemoteFilePermissions(String mode, String owner) {
     /** Of a configuration that holds secrets: the agent may read it. */
-    public static final RemoteFilePermissions OF_SETTINGS = new RemoteFilePermissions("640", "root:raftkv");
+    public static final RemoteFilePermissions CONFIG_FILE = new RemoteFilePermissions("640", "root:raftkv");
 }

@@ -18,7 +18,7 @@ public final class ServiceEnvFile {
     private final Path directory;
 
     public ServiceEnvFile(Hosts hosts, NodeEntry node) {
-        this.directory = hosts.service(node).settingsDirectory();
+        this.directory = hosts.service(node).configDirectory();
         this.file =
                 new RemoteFile(hosts.host(node), directory.resolve("raftkv.env").toString());
     }
@@ -29,7 +29,7 @@ public final class ServiceEnvFile {
 
     /** Empty where there is no file. */
     public String text() {
-        return file.bytesIfAny().map(file::decoded).orElse("");
+        return file.bytesIfExists().map(file::decode).orElse("");
     }
 
     public Optional<String> value(String variable) {
@@ -38,15 +38,16 @@ public final class ServiceEnvFile {
 
     /** A file that is there keeps its rights and its other lines. */
     public void set(String variable, String value) {
-        Optional<String> text = file.bytesIfAny().map(file::decoded);
+        Optional<String> text = file.bytesIfExists().map(file::decode);
         String changed = with(text.orElse(""), variable, Optional.of(value));
         if (text.isPresent()) {
-            file.followed().write(changed, file.rights());
-        } else if (directory.equals(HostService.PACKAGED_SETTINGS)) {
-            file.write(changed, RemoteFilePermissions.OF_SETTINGS);
+            file.resolveLinks().write(changed, file.permissions());
+        } else if (directory.equals(HostService.DEFAULT_CONFIG_DIRECTORY)) {
+            file.write(changed, RemoteFilePermissions.CONFIG_FILE);
         } else {
-            String owner =
-                    new RemoteFile(file.host(), directory.toString()).rights().owner();
+            String owner = new RemoteFile(file.host(), directory.toString())
+                    .permissions()
+                    .owner();
             file.write(changed, new RemoteFilePermissions("600", owner));
         }
     }
@@ -54,10 +55,10 @@ public final class ServiceEnvFile {
     /** As it is written, with its quotes, so that it means the same in another file. The last line that sets it counts. */
     public static Optional<String> valueIn(String text, String variable) {
         return text.lines()
-                .filter(line -> sets(line, variable))
+                .filter(line -> assigns(line, variable))
                 .map(line -> line.substring(line.indexOf('=') + 1).strip())
                 .reduce((earlier, later) -> later)
-                .filter(value -> !ValueParsers.bare(value).isEmpty());
+                .filter(value -> !ValueParsers.unquote(value).isEmpty());
     }
 
     /** @param value empty to take the variable out */
@@ -66,12 +67,12 @@ public final class ServiceEnvFile {
             return text;
         }
         List<String> lines = new ArrayList<>(
-                text.lines().filter(line -> !sets(line, variable)).toList());
+                text.lines().filter(line -> !assigns(line, variable)).toList());
         value.ifPresent(written -> lines.add(variable + "=" + written));
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     }
 
-    private static boolean sets(String line, String variable) {
+    private static boolean assigns(String line, String variable) {
         int equals = line.indexOf('=');
         return equals > 0 && line.substring(0, equals).strip().equals(variable);
     }

@@ -10,7 +10,7 @@ public enum ServiceState {
     STOPPED,
     FAILED;
 
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

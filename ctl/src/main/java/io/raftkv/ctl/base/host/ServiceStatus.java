@@ -15,7 +15,7 @@ public record ServiceStatus(ServiceState state, Optional<Long> pid, String detai
     }
 
     /** Whether its last start failed, and systemd waits before it tries the next one. */
-    public boolean isBetweenStarts() {
+    public boolean isAwaitingRestart() {
         return state == ServiceState.STARTING && pid.isEmpty();
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** The streams to and from the SFTP service. It ends with this object, or with this process. */
 public final class SftpChannel implements AutoCloseable {
     private static final int ERROR_BYTES_MAX = 16 << 10;
-    private static final long END_MILLIS_MAX = 2_000;
+    private static final long EXIT_TIMEOUT_MILLIS = 2_000;
 
     private final SshCommandRunner ssh;
     private final String name;
@@ -27,7 +27,7 @@ public final class SftpChannel implements AutoCloseable {
     private void readErrors() {
         try (InputStream from = process.getErrorStream()) {
             from.transferTo(errors);
-        } catch (IOException ended) {
+        } catch (IOException closed) {
             // with the process
         }
     }
@@ -43,23 +43,23 @@ public final class SftpChannel implements AutoCloseable {
     /** Why the service ended, or never began. */
     public HostException failure() {
         try {
-            if (!process.waitFor(END_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 process.destroy(); // closes the streams, too: what an ended process said would be lost
-                process.waitFor(END_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                process.waitFor(EXIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             }
-            reader.join(END_MILLIS_MAX);
+            reader.join(EXIT_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        String said = errors.redactedText();
+        String stderr = errors.redactedText();
         int status = process.isAlive() ? 0 : process.exitValue();
-        if (said.contains("subsystem request failed") || status == HostFailureClassifier.NOT_FOUND_STATUS) {
+        if (stderr.contains("subsystem request failed") || status == HostFailureClassifier.NOT_FOUND_STATUS) {
             return new HostException(
                     HostProblem.COMMAND_NOT_FOUND,
-                    name + ": the SSH server does not support SFTP: " + HostFailureClassifier.lastLine(said),
+                    name + ": the SSH server does not support SFTP: " + HostFailureClassifier.lastLine(stderr),
                     "in sshd_config on the host: Subsystem sftp internal-sftp");
         }
-        return ssh.failure(said);
+        return ssh.failure(stderr);
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class SftpHost {
     public SftpChannel connect() {
         try {
             ProcessBuilder builder = new ProcessBuilder(DetachedSession.of(ssh.subsystem(SERVICE)));
-            CommandLocale.putInto(builder.environment());
+            CommandLocale.applyTo(builder.environment());
             return new SftpChannel(ssh, name, builder.start());
         } catch (IOException e) {
             throw ssh.notInstalled(e);
@@ -38,10 +38,10 @@ public final class SftpHost {
      * @param path as SFTP takes it
      * @return in hexadecimal; empty if this account cannot do that
      */
-    public Optional<String> sha256(String path, Duration limit) {
+    public Optional<String> sha256(String path, Duration timeout) {
         try {
             CommandOutcome outcome = host.run(HostCommand.of("sh", "-c", "sha256sum <\"$1\"", SERVICE, path)
-                    .within(limit));
+                    .withTimeout(timeout));
             String digest = outcome.text().split(" ")[0];
             return digest.matches("[0-9a-f]{64}") ? Optional.of(digest) : Optional.empty();
         } catch (HostException noShell) {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Wraps a program so that it speaks English, and has root's rights when it needs them. */
 final class ShellWrapper {
-    private static final String AS_ASKED = "exec \"$@\"";
+    private static final String AS_CURRENT_USER = "exec \"$@\"";
     /** Root does not need sudo, and a minimal system may not have it. */
     private static final String AS_ROOT = "[ \"$(id -u)\" = 0 ] || exec sudo -n -- \"$@\"; exec \"$@\"";
 
@@ -15,9 +15,9 @@ final class ShellWrapper {
         return wrap(command, "");
     }
 
-    /** @param first what the shell does before it starts the program */
-    static List<String> wrap(HostCommand command, String first) {
-        String script = CommandLocale.SCRIPT + first + (command.asRoot() ? AS_ROOT : AS_ASKED);
+    /** @param preamble what the shell does before it starts the program */
+    static List<String> wrap(HostCommand command, String preamble) {
+        String script = CommandLocale.SCRIPT + preamble + (command.asRoot() ? AS_ROOT : AS_CURRENT_USER);
         List<String> wrapped = new ArrayList<>(List.of("sh", "-c", script, "sh"));
         wrapped.addAll(command.arguments());
         return wrapped;

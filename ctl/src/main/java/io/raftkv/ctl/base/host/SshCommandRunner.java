@@ -23,7 +23,7 @@ final class SshCommandRunner implements CommandRunner {
     private static final int ALIVE_SECONDS = 5;
 
     private static final int CONTROL_PERSIST_SECONDS = 60;
-    private static final Duration CHECK_MAX = Duration.ofSeconds(2);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private final String node;
     private final String host;
@@ -52,36 +52,36 @@ final class SshCommandRunner implements CommandRunner {
 
     @Override
     public CommandExit run(HostCommand command, OutputStream output) {
-        LoginOutputFilter answer = new LoginOutputFilter(output);
-        Optional<CommandExit> ending;
+        LoginOutputFilter commandOutput = new LoginOutputFilter(output);
+        Optional<CommandExit> termination;
         try {
-            ending = ChildProcess.run(arguments(command), command.input(), answer, command.timeout());
+            termination = ChildProcess.run(arguments(command), command.input(), commandOutput, command.timeout());
         } catch (IOException e) {
             throw notInstalled(e);
         }
-        if (ending.isEmpty()) {
+        if (termination.isEmpty()) {
             throw new HostException(
                     HostProblem.HOST_TIMEOUT,
-                    node + ": timed out after " + HumanDuration.of(command.timeout()) + ": " + command.words()
+                    node + ": timed out after " + HumanDuration.format(command.timeout()) + ": " + command.describe()
                             + "; the command may still be running on " + host,
                     "check what it did before you retry");
         }
-        int exitStatus = ending.get().exitStatus();
-        String errors = LoginOutputFilter.errors(ending.get().errors());
+        int exitStatus = termination.get().exitStatus();
+        String errors = LoginOutputFilter.errors(termination.get().errors());
         if (exitStatus == SshFailureClassifier.EXIT_STATUS && !isConnected()) {
             throw failure(errors);
         }
-        if (answer.hasBegun()) {
+        if (commandOutput.hasStarted()) {
             return new CommandExit(exitStatus, errors);
         }
         if (exitStatus == 0) {
             throw new HostException(
                     HostProblem.HOST_COMMAND_FAILED,
-                    node + ": the login shell on " + host + " exited before it ran " + command.words(),
+                    node + ": the login shell on " + host + " exited before it ran " + command.describe(),
                     "look for an exit command in the shell's startup files, such as ~/.bashrc");
         }
         // Not even a shell for the command: what the login shell says is the reason, wherever it says it.
-        return new CommandExit(exitStatus, errors.isBlank() ? answer.precedingText() : errors);
+        return new CommandExit(exitStatus, errors.isBlank() ? commandOutput.precedingText() : errors);
     }
 
     HostException notInstalled(IOException e) {
@@ -94,20 +94,20 @@ final class SshCommandRunner implements CommandRunner {
 
     /** @param errors what ssh printed before it ended */
     HostException failure(String errors) {
-        StringBuilder typed = new StringBuilder();
-        configuration.ifPresent(file -> typed.append("-F ").append(file).append(' '));
-        identity.ifPresent(file -> typed.append("-i ").append(file).append(' '));
-        return SshFailureClassifier.of(node, host, typed + host, errors);
+        StringBuilder sshArguments = new StringBuilder();
+        configuration.ifPresent(file -> sshArguments.append("-F ").append(file).append(' '));
+        identity.ifPresent(file -> sshArguments.append("-i ").append(file).append(' '));
+        return SshFailureClassifier.of(node, host, sshArguments + host, errors);
     }
 
     /** Whether the shared connection stands: then 255 was the exit status of the program, not of ssh. */
     private boolean isConnected() {
-        List<String> arguments = withConfiguration();
+        List<String> arguments = baseArguments();
         arguments.addAll(List.of("-o", controlPath(), "-O", "check"));
         arguments.addAll(destination());
         try {
-            return ChildProcess.run(arguments, CommandInput.NOTHING, OutputStream.nullOutputStream(), CHECK_MAX)
-                    .filter(ending -> ending.exitStatus() == 0)
+            return ChildProcess.run(arguments, CommandInput.EMPTY, OutputStream.nullOutputStream(), CHECK_TIMEOUT)
+                    .filter(termination -> termination.exitStatus() == 0)
                     .isPresent();
         } catch (IOException e) {
             return false;
@@ -118,22 +118,22 @@ final class SshCommandRunner implements CommandRunner {
         return "ControlPath=" + connections.controlPath();
     }
 
-    private List<String> withConfiguration() {
+    private List<String> baseArguments() {
         List<String> arguments = new ArrayList<>(List.of(connections.program(), "-T"));
         configuration.ifPresent(file -> arguments.addAll(List.of("-F", file.toString())));
         return arguments;
     }
 
     List<String> arguments(HostCommand command) {
-        List<String> arguments = withOptions();
+        List<String> arguments = argumentsWithOptions();
         arguments.addAll(destination());
-        arguments.add(PosixQuoting.line(ShellWrapper.wrap(command, LoginOutputFilter.BEGIN)));
+        arguments.add(PosixQuoting.line(ShellWrapper.wrap(command, LoginOutputFilter.PRINT_MARKER)));
         return arguments;
     }
 
     /** The command line that connects both streams with a subsystem of the host's ssh server, such as {@code sftp}. */
     List<String> subsystem(String name) {
-        List<String> arguments = withOptions();
+        List<String> arguments = argumentsWithOptions();
         arguments.add("-s");
         arguments.addAll(destination());
         arguments.add(name);
@@ -151,8 +151,8 @@ final class SshCommandRunner implements CommandRunner {
         return url.group(3) == null ? List.of("--", name) : List.of("-p", url.group(3), "--", name);
     }
 
-    private List<String> withOptions() {
-        List<String> arguments = withConfiguration();
+    private List<String> argumentsWithOptions() {
+        List<String> arguments = baseArguments();
         identity.ifPresent(file -> arguments.addAll(List.of("-i", file.toString(), "-o", "IdentitiesOnly=yes")));
         for (String option : List.of(
                 "BatchMode=yes",
@@ -179,23 +179,23 @@ final class SshCommandRunner implements CommandRunner {
      * banners, which come with the errors. A mark on both streams divides them.
      */
     static final class LoginOutputFilter extends OutputStream {
-        private static final String MARK = "\002raftkvctl\003";
+        private static final String MARKER = "\002raftkvctl\003";
         /**
          * For the shell on the host. Written so, the mark is not in the command itself, which a login shell may print
          * ({@code set -x}). Errors are redacted before they come here; the semicolon keeps the mark from being taken for the
          * secret behind a last word such as {@code Password:}.
          */
-        static final String BEGIN = "printf \"\\002raftkvctl\\003\"; printf \";\\002raftkvctl\\003\" >&2; ";
+        static final String PRINT_MARKER = "printf \"\\002raftkvctl\\003\"; printf \";\\002raftkvctl\\003\" >&2; ";
 
         private static final int PRECEDING_BYTES_MAX = 4 << 10;
 
-        private final OutputStream answer;
+        private final OutputStream commandOutput;
         private final BoundedOutputStream preceding = new BoundedOutputStream(PRECEDING_BYTES_MAX);
         private int matched;
-        private volatile boolean begun;
+        private volatile boolean started;
 
-        LoginOutputFilter(OutputStream answer) {
-            this.answer = answer;
+        LoginOutputFilter(OutputStream commandOutput) {
+            this.commandOutput = commandOutput;
         }
 
         @Override
@@ -206,21 +206,21 @@ final class SshCommandRunner implements CommandRunner {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             int next = offset;
-            while (!begun && next < offset + length) {
+            while (!started && next < offset + length) {
                 char read = (char) bytes[next++];
                 preceding.write(read);
                 // The first character of the mark occurs only there, so a partial match never hides a later one.
-                matched = read == MARK.charAt(matched) ? matched + 1 : read == MARK.charAt(0) ? 1 : 0;
-                begun = matched == MARK.length();
+                matched = read == MARKER.charAt(matched) ? matched + 1 : read == MARKER.charAt(0) ? 1 : 0;
+                started = matched == MARKER.length();
             }
             if (next < offset + length) {
-                answer.write(bytes, next, offset + length - next);
+                commandOutput.write(bytes, next, offset + length - next);
             }
         }
 
         /** Whether the host came as far as to start the program. */
-        boolean hasBegun() {
-            return begun;
+        boolean hasStarted() {
+            return started;
         }
 
         String precedingText() {
@@ -229,8 +229,8 @@ final class SshCommandRunner implements CommandRunner {
 
         /** @return all of them if the program was not started: then they say why */
         static String errors(String text) {
-            int mark = text.indexOf(MARK);
-            return mark < 0 ? text : text.substring(mark + MARK.length()).strip();
+            int mark = text.indexOf(MARKER);
+            return mark < 0 ? text : text.substring(mark + MARKER.length()).strip();
         }
     }
 
@@ -249,7 +249,7 @@ final class SshCommandRunner implements CommandRunner {
         }
 
         /** In this order: a changed key makes ssh say the words of an unknown one, too. */
-        private static final List<ErrorPattern> SIGNS = List.of(
+        private static final List<ErrorPattern> ERROR_PATTERNS = List.of(
                 ErrorPattern.of("REMOTE HOST IDENTIFICATION HAS CHANGED", HostProblem.HOST_KEY_CHANGED),
                 ErrorPattern.of("Host key verification failed|host key is known for", HostProblem.HOST_KEY_UNKNOWN),
                 ErrorPattern.of(
@@ -266,20 +266,22 @@ final class SshCommandRunner implements CommandRunner {
         /**
          * @param node for the message
          * @param host as ssh was told it
-         * @param typed what to type after {@code ssh} to get there by hand
+         * @param sshArguments what to type after {@code ssh} to get there by hand
          * @param errors what ssh printed
          */
-        static HostException of(String node, String host, String typed, String errors) {
-            HostProblem problem = SIGNS.stream()
-                    .filter(sign -> sign.pattern().matcher(errors).find())
+        static HostException of(String node, String host, String sshArguments, String errors) {
+            HostProblem problem = ERROR_PATTERNS.stream()
+                    .filter(errorPattern ->
+                            errorPattern.pattern().matcher(errors).find())
                     .map(ErrorPattern::problem)
                     .findFirst()
                     .orElse(errors.isBlank() ? HostProblem.HOST_UNREACHABLE : HostProblem.HOST_COMMAND_FAILED);
             String reason = reason(problem, errors);
-            return new HostException(problem, node + ": " + what(problem, host) + reason, remedy(problem, host, typed));
+            return new HostException(
+                    problem, node + ": " + describe(problem, host) + reason, remedy(problem, host, sshArguments));
         }
 
-        private static String what(HostProblem problem, String host) {
+        private static String describe(HostProblem problem, String host) {
             return switch (problem) {
                 case HOST_KEY_CHANGED -> "the host key of " + host + " has changed";
                 case HOST_KEY_UNKNOWN -> "the host key of " + host + " is not known on this machine";
@@ -289,18 +291,18 @@ final class SshCommandRunner implements CommandRunner {
             };
         }
 
-        private static String remedy(HostProblem problem, String host, String typed) {
+        private static String remedy(HostProblem problem, String host, String sshArguments) {
             return switch (problem) {
                 case HOST_KEY_CHANGED ->
                     "if the host was reinstalled: compare the fingerprint on its console, then run"
-                            + " ssh-keygen -R " + host + " and ssh " + typed
+                            + " ssh-keygen -R " + host + " and ssh " + sshArguments
                             + ". Otherwise, another machine may be impersonating the host";
-                case HOST_KEY_UNKNOWN -> "run ssh " + typed + " once, and compare the fingerprint that it shows";
+                case HOST_KEY_UNKNOWN -> "run ssh " + sshArguments + " once, and compare the fingerprint that it shows";
                 case HOST_ACCESS_DENIED ->
                     "ssh-add -l shows the keys that are offered; one of them must be in ~/.ssh/authorized_keys on the host";
                 case HOST_UNREACHABLE ->
-                    "check that the host is up and its name is right; for details: ssh -v " + typed + " true";
-                default -> "for details: ssh -v " + typed + " true";
+                    "check that the host is up and its name is right; for details: ssh -v " + sshArguments + " true";
+                default -> "for details: ssh -v " + sshArguments + " true";
             };
         }
 
@@ -316,10 +318,10 @@ final class SshCommandRunner implements CommandRunner {
             if (lines.isEmpty()) {
                 return ": the connection was lost"; // of a shared one, nothing more is told
             }
-            for (ErrorPattern sign : SIGNS) {
+            for (ErrorPattern errorPattern : ERROR_PATTERNS) {
                 for (String line : lines) {
-                    if (sign.problem() == problem
-                            && sign.pattern().matcher(line).find()) {
+                    if (errorPattern.problem() == problem
+                            && errorPattern.pattern().matcher(line).find()) {
                         return ": " + line;
                     }
                 }

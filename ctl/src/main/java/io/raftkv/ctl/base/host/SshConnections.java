@@ -21,17 +21,17 @@ import java.util.stream.Stream;
  */
 final class SshConnections implements AutoCloseable {
     private static final Pattern NAME = Pattern.compile("raftkvctl-ssh-(\\d+)-.*");
-    private static final Duration EXIT_MAX = Duration.ofSeconds(2);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
     /** The address of a socket has 108 bytes, the last of them zero (unix(7)). */
     private static final int SOCKET_BYTES_MAX = 107;
     /** SHA-1 in hexadecimal: what ssh puts in place of {@code %C}. */
     private static final int HASH_BYTES = 40;
     /** A dot and 16 random characters, which ssh appends while it makes the socket. */
-    private static final int UNFINISHED_BYTES = 17;
+    private static final int TEMP_SUFFIX_BYTES = 17;
     /** In a path with other characters ssh would expand some, and take it apart at others. */
     private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9_./-]*");
 
-    private static final Path SHORT = Path.of("/tmp");
+    private static final Path FALLBACK_DIRECTORY = Path.of("/tmp");
 
     private final String program;
     private final Path directory;
@@ -56,8 +56,8 @@ final class SshConnections implements AutoCloseable {
                 .map(Path::of)
                 .filter(path -> socketBytes(path.resolve(name)) <= SOCKET_BYTES_MAX)
                 .filter(Files::isWritable)
-                .orElse(SHORT);
-        removeLeftovers(base);
+                .orElse(FALLBACK_DIRECTORY);
+        removeStaleDirectories(base);
         try {
             Path directory = Files.createDirectory(
                     base.resolve(name),
@@ -72,7 +72,7 @@ final class SshConnections implements AutoCloseable {
 
     /** How long the path of a socket in there gets, at its longest. */
     private static int socketBytes(Path directory) {
-        return directory.toString().length() + "/".length() + HASH_BYTES + UNFINISHED_BYTES;
+        return directory.toString().length() + "/".length() + HASH_BYTES + TEMP_SUFFIX_BYTES;
     }
 
     String program() {
@@ -88,7 +88,7 @@ final class SshConnections implements AutoCloseable {
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
+        } catch (IllegalStateException termination) {
             return; // the hook does it
         }
         disconnect();
@@ -99,7 +99,7 @@ final class SshConnections implements AutoCloseable {
             for (Path socket : sockets.toList()) {
                 // The socket names the connection; ssh wants a host all the same.
                 List<String> exit = List.of(program, "-F", "none", "-S", socket.toString(), "-O", "exit", "--", "host");
-                ChildProcess.run(exit, CommandInput.NOTHING, OutputStream.nullOutputStream(), EXIT_MAX);
+                ChildProcess.run(exit, CommandInput.EMPTY, OutputStream.nullOutputStream(), EXIT_TIMEOUT);
             }
             remove(directory);
         } catch (IOException | RuntimeException e) {
@@ -108,7 +108,7 @@ final class SshConnections implements AutoCloseable {
     }
 
     /** What a process left that was killed; its connections have ended by themselves. */
-    private static void removeLeftovers(Path base) {
+    private static void removeStaleDirectories(Path base) {
         try (Stream<Path> entries = Files.list(base)) {
             for (Path entry : entries.toList()) {
                 Matcher name = NAME.matcher(entry.getFileName().toString());
@@ -117,7 +117,7 @@ final class SshConnections implements AutoCloseable {
                     remove(entry);
                 }
             }
-        } catch (IOException | RuntimeException notOurs) {
+        } catch (IOException | RuntimeException ignored) {
             // another user's, or removed by another process at this moment
         }
     }

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 
 /** A unit of systemd on some host. */
 public final class SystemdService implements HostService {
-    private static final int EVIDENCE_LINES = 10;
+    private static final int JOURNAL_TAIL_LINES = 10;
     /** systemctl(1), EXIT STATUS: the unit is not loaded. */
     private static final int NOT_LOADED_STATUS = 5;
 
     private static final Pattern UNKNOWN = Pattern.compile("Unit \\S+ (not found|not loaded|could not be found)");
-    private static final Pattern OTHERS_HIDDEN =
+    private static final Pattern JOURNAL_ACCESS_DENIED =
             Pattern.compile("not seeing messages from other users|insufficient permissions");
 
     private final Host host;
@@ -31,49 +31,49 @@ public final class SystemdService implements HostService {
     /** As long as the unit's own timeout if it takes that: type notify, it is over when the agent answers. */
     @Override
     public void start(Duration timeout) {
-        change("start", timeout);
+        systemctl("start", timeout);
     }
 
     @Override
     public void stop(Duration timeout) {
-        change("stop", timeout);
+        systemctl("stop", timeout);
     }
 
-    private void change(String verb, Duration timeout) {
+    private void systemctl(String verb, Duration timeout) {
         if (!verb.equals("stop")) {
             // systemd does not start a unit for minutes if it crashed too often, even if the fault has been fixed.
             host.run(host.privileged("systemctl", "reset-failed", "--", unit));
         }
-        HostCommand command = host.privileged("systemctl", verb, "--", unit).within(timeout);
+        HostCommand command = host.privileged("systemctl", verb, "--", unit).withTimeout(timeout);
         CommandOutcome outcome = host.run(command);
         if (outcome.isSuccess()) {
             return;
         }
         if (outcome.exitStatus() == NOT_LOADED_STATUS
                 || UNKNOWN.matcher(outcome.errors()).find()) {
-            throw unknown();
+            throw unknownUnit();
         }
         throw new HostException(
                 HostProblem.SERVICE_FAILED,
                 host.node() + ": systemctl " + verb + " " + unit + " failed: "
-                        + outcome.errors().lines().findFirst().orElse("no error message") + evidence(),
+                        + outcome.errors().lines().findFirst().orElse("no error message") + journalTail(),
                 outcome.errors().contains(" is masked")
                         ? "the service is masked; on its host: systemctl unmask " + unit
                         : "raftkvctl node logs " + host.node());
     }
 
-    private HostException unknown() {
+    private HostException unknownUnit() {
         return new HostException(
                 HostProblem.SERVICE_UNKNOWN,
                 host.node() + ": systemd on the host has no service '" + unit + "'",
                 "install the package, or set service=NAME in the inventory");
     }
 
-    private String evidence() {
+    private String journalTail() {
         List<String> lines = new ArrayList<>();
         try {
-            log(LogQuery.last(EVIDENCE_LINES), lines::add);
-        } catch (CtlException noEvidence) {
+            log(LogQuery.last(JOURNAL_TAIL_LINES), lines::add);
+        } catch (CtlException unreadable) {
             return "";
         }
         return lines.isEmpty() ? "" : "; its journal ends with\n" + String.join("\n", lines);
@@ -91,7 +91,7 @@ public final class SystemdService implements HostService {
             }
         }
         if ("not-found".equals(properties.get("LoadState"))) {
-            throw unknown();
+            throw unknownUnit();
         }
         String active = properties.getOrDefault("ActiveState", "unknown");
         String pid = properties.getOrDefault("MainPID", "0");
@@ -108,8 +108,8 @@ public final class SystemdService implements HostService {
     }
 
     @Override
-    public void startAtBoot(boolean starts) {
-        host.require(host.privileged("systemctl", starts ? "enable" : "disable", "--quiet", "--", unit));
+    public void setStartsAtBoot(boolean enabled) {
+        host.require(host.privileged("systemctl", enabled ? "enable" : "disable", "--quiet", "--", unit));
     }
 
     @Override
@@ -146,10 +146,10 @@ public final class SystemdService implements HostService {
             journal(query, lines);
             return;
         }
-        List<String> found = new ArrayList<>();
-        journal(query, found::add);
-        if (found.size() < query.linesMax()) {
-            found.forEach(lines);
+        List<String> buffered = new ArrayList<>();
+        journal(query, buffered::add);
+        if (buffered.size() < query.linesMax()) {
+            buffered.forEach(lines);
         } else {
             journal(LogQuery.last(query.linesMax()), lines);
         }
@@ -164,12 +164,13 @@ public final class SystemdService implements HostService {
             arguments.add("--follow");
         }
         HostCommand command = host.privileged(arguments.toArray(String[]::new));
-        CommandOutcome outcome = host.stream(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
-            if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
-                lines.accept(HostOutputRedactor.of(line));
-            }
-        });
-        if (OTHERS_HIDDEN.matcher(outcome.errors()).find()) {
+        CommandOutcome outcome =
+                host.stream(query.follow() ? command.withTimeout(HostCommand.NO_LIMIT) : command, line -> {
+                    if (!line.startsWith("-- ")) { // journalctl's own words: where the journal begins, that it is empty
+                        lines.accept(HostOutputRedactor.of(line));
+                    }
+                });
+        if (JOURNAL_ACCESS_DENIED.matcher(outcome.errors()).find()) {
             throw new HostException(
                     HostProblem.HOST_ACCESS_DENIED,
                     host.node() + ": this user may not read the journal of " + unit,

@@ -32,11 +32,11 @@ final class JournalFile implements Closeable {
     }
 
     /** Durable, with its name, when this returns. */
-    static JournalFile create(Disk disk, Path path, PermissionPolicy privacy, JournalRecord.Begun begun)
+    static JournalFile create(Disk disk, Path path, PermissionPolicy permissionPolicy, JournalRecord.Begun begun)
             throws IOException {
         DiskFile file = disk.create(path);
         try {
-            privacy.restrict(path);
+            permissionPolicy.restrict(path);
             JournalFile journal = new JournalFile(file, 0, null);
             journal.write(begun);
             journal.operation = Operation.of(java.util.List.of(begun));
@@ -62,7 +62,7 @@ final class JournalFile implements Closeable {
             if (content.validBytes() < file.size()) {
                 file.truncate(content.validBytes());
             }
-            file.force();
+            file.sync();
             disk.syncDirectory(path.getParent());
             return new JournalFile(file, content.validBytes(), operation);
         } catch (IOException | RuntimeException e) {
@@ -129,7 +129,7 @@ final class JournalFile implements Closeable {
         broken = true;
         byte[] line = JournalCodec.encode(record);
         file.write(ByteBuffer.wrap(line), sizeBytes);
-        file.force();
+        file.sync();
         sizeBytes += line.length;
         broken = false;
     }
@@ -165,7 +165,7 @@ final class JournalFile implements Closeable {
             for (int end = lineFeed(bytes, start); end >= 0; end = lineFeed(bytes, start)) {
                 Optional<String> problem = problem(bytes, start, end);
                 if (problem.isPresent()) {
-                    if (isWholeLineAfter(bytes, end + 1)) {
+                    if (hasValidLineAfter(bytes, end + 1)) {
                         throw new JournalCorruptException(file, records.size() + 1, start, problem.get());
                     }
                     break;
@@ -176,7 +176,7 @@ final class JournalFile implements Closeable {
             return new Content(List.copyOf(records), start);
         }
 
-        private static boolean isWholeLineAfter(byte[] bytes, int from) {
+        private static boolean hasValidLineAfter(byte[] bytes, int from) {
             int start = from;
             for (int end = lineFeed(bytes, start); end >= 0; end = lineFeed(bytes, start)) {
                 if (problem(bytes, start, end).isEmpty()) {

@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
  */
 public record LeasePolicy(IntPredicate steps, boolean withoutCluster, boolean kept) {
     /** Every step, and nothing without it. */
-    public static final LeasePolicy WHOLE = new LeasePolicy(step -> true, false, true);
+    public static final LeasePolicy ALL_STEPS = new LeasePolicy(step -> true, false, true);
 
     /** Of an operation that touches no cluster. */
     public static final LeasePolicy NONE = new LeasePolicy(step -> false, true, false);

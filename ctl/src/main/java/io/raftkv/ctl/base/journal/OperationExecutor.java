@@ -42,13 +42,13 @@ public final class OperationExecutor {
         this.stopRequested = stopRequested;
         this.permit = permit;
         this.clock = clock;
-        List<String> begunWith = journal.operation().begun().steps();
-        if (!begunWith.equals(procedure.stepNames())) {
+        List<String> originalSteps = journal.operation().begun().steps();
+        if (!originalSteps.equals(procedure.stepNames())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "operation " + journal.operation().id()
                             + " was started with different steps than this version would use: "
-                            + begunWith + ", now " + procedure.stepNames() + "; it was started by "
+                            + originalSteps + ", now " + procedure.stepNames() + "; it was started by "
                             + journal.operation().begun().program(),
                     "raftkvctl op abort --as-it-stands " + journal.operation().id());
         }
@@ -60,7 +60,7 @@ public final class OperationExecutor {
      * @throws IOException or {@link CtlException} of the step that failed; if no step had any effect, the operation has
      *     ended as aborted, otherwise it can be resumed
      */
-    public ExecutionOutcome carryOut() throws IOException {
+    public ExecutionOutcome execute() throws IOException {
         journal.operation().requireOpen();
         if (journal.operation().aborting()) {
             throw new CtlException(
@@ -73,11 +73,11 @@ public final class OperationExecutor {
                 return ExecutionOutcome.STOPPED;
             }
             try {
-                carryOut(number, procedure.steps().get(number - 1));
+                execute(number, procedure.steps().get(number - 1));
             } catch (JournalWriteException e) {
                 throw e;
             } catch (IOException | RuntimeException e) {
-                endIfWithoutEffect(e);
+                abortIfNoEffect(e);
                 throw e;
             }
         }
@@ -86,20 +86,20 @@ public final class OperationExecutor {
     }
 
     /**
-     * Number of the step that stopped {@link #carryOut}: its action failed, and the journal says so, or the look before
+     * Number of the step that stopped {@link #execute}: its action failed, and the journal says so, or the look before
      * it; empty when that was somebody else's lease, or the journal.
      */
     public OptionalInt failedStep() {
         return failedStep;
     }
 
-    private void carryOut(int number, Step step) throws IOException {
-        listener.examined(number, step.name());
-        if (isDoneOrElseReady(number, step)) {
+    private void execute(int number, Step step) throws IOException {
+        listener.checking(number, step.name());
+        if (checkDoneOrRequireReady(number, step)) {
             if (journal.operation().steps().get(number - 1).progress() != StepPhase.DONE) {
                 journal.append(new JournalRecord.Done(number, true, clock.millis()));
             }
-            listener.found(number, step.name());
+            listener.alreadyDone(number, step.name());
             return;
         }
         permit.require(number, step);
@@ -118,9 +118,9 @@ public final class OperationExecutor {
     }
 
     /** @return whether it is done already; when not, it can be begun */
-    private boolean isDoneOrElseReady(int number, Step step) throws IOException {
+    private boolean checkDoneOrRequireReady(int number, Step step) throws IOException {
         try {
-            if (step.isProven()) {
+            if (step.isComplete()) {
                 return true;
             }
             step.requireReady();
@@ -134,30 +134,30 @@ public final class OperationExecutor {
     /** An action that failed may have had its effect, and one that did not may lack it: the proof decides. */
     private static void act(Step step, ProgressListener progress) throws IOException {
         try {
-            step.act(progress);
+            step.execute(progress);
         } catch (IOException | RuntimeException e) {
-            if (isProven(step, e)) {
+            if (isCompleteDespite(step, e)) {
                 return;
             }
             throw e;
         }
-        if (!step.isProven()) {
+        if (!step.isComplete()) {
             throw new CtlException(
                     ExitCode.FAILURE, step.name() + ": the step ran, but did not have the expected effect");
         }
     }
 
-    private static boolean isProven(Step step, Exception failure) {
+    private static boolean isCompleteDespite(Step step, Exception failure) {
         try {
-            return step.isProven();
+            return step.isComplete();
         } catch (IOException | RuntimeException e) {
             failure.addSuppressed(e);
             return false;
         }
     }
 
-    private void endIfWithoutEffect(Exception failure) throws IOException {
-        boolean early = procedure.steps().stream().anyMatch(Step::isBegunEarly);
+    private void abortIfNoEffect(Exception failure) throws IOException {
+        boolean early = procedure.steps().stream().anyMatch(Step::hasPriorEffect);
         if (journal.operation().isWithoutEffect() && !early) {
             String remark = "nothing was changed: " + ErrorMessages.of(failure);
             journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, remark, clock.millis()));
@@ -170,31 +170,31 @@ public final class OperationExecutor {
      * @throws IOException or {@link CtlException} of the undo that failed; steps before that one were not touched, and
      *     the abort can be repeated
      */
-    public ExecutionOutcome takeBack(OperatorIdentity operator) throws IOException {
+    public ExecutionOutcome rollBack(OperatorIdentity operator) throws IOException {
         journal.operation().requireOpen();
         if (!journal.operation().aborting()) {
             journal.append(new JournalRecord.AbortBegun(operator, clock.millis()));
         }
         for (int number = procedure.steps().size(); number >= 1; number--) {
-            if (!isToBeUndone(number)) {
+            if (!needsUndo(number)) {
                 continue;
             }
             if (stopRequested.getAsBoolean()) {
                 return ExecutionOutcome.STOPPED;
             }
-            takeBack(number, procedure.steps().get(number - 1));
+            rollBack(number, procedure.steps().get(number - 1));
         }
         journal.append(new JournalRecord.Ended(OperationOutcome.ABORTED, null, clock.millis()));
         return ExecutionOutcome.ENDED;
     }
 
-    private boolean isToBeUndone(int number) {
+    private boolean needsUndo(int number) {
         StepState state = journal.operation().steps().get(number - 1);
         boolean open = state.progress() != StepPhase.UNDONE && state.progress() != StepPhase.NOT_UNDONE;
-        return state.isToBeUndone() || open && procedure.steps().get(number - 1).isBegunEarly();
+        return state.isToBeUndone() || open && procedure.steps().get(number - 1).hasPriorEffect();
     }
 
-    private void takeBack(int number, Step step) throws IOException {
+    private void rollBack(int number, Step step) throws IOException {
         permit.require(number, step);
         ProgressListener progress = listener.started(number, "roll back: " + step.name());
         UndoResult result;
@@ -215,9 +215,9 @@ public final class OperationExecutor {
         String error = ErrorMessages.of(e);
         try {
             journal.append(new JournalRecord.Failed(number, error, code.value(), clock.millis()));
-        } catch (JournalWriteException unwritten) {
-            unwritten.addSuppressed(e);
-            throw unwritten;
+        } catch (JournalWriteException writeFailure) {
+            writeFailure.addSuppressed(e);
+            throw writeFailure;
         }
     }
 }

@@ -12,30 +12,30 @@ public interface OperationKind extends ProcedureKind {
 
     /** Which of its steps hold the lease on changes to the cluster: all, unless a kind knows better. */
     default LeasePolicy lease(JsonNode parameters) {
-        return LeasePolicy.WHOLE;
+        return LeasePolicy.ALL_STEPS;
     }
 
     /** @throws CtlException if the operation has gone too far to be rolled back; nothing was changed then */
-    default void requireWayBack(Operation operation) {}
+    default void requireRollbackPossible(Operation operation) {}
 
     /**
      * Whether a failure of this step rolls the operation back at once, because nobody can have written anything since
      * it started; otherwise the operator decides.
      *
-     * @param found the operation as this process found it: what an earlier one began may have served since
+     * @param initial the operation as this process found it: what an earlier one began may have served since
      * @param step its number, from 1
      */
-    default boolean isTakenBackAfter(Operation found, int step) {
+    default boolean rollsBackOnFailure(Operation initial, int step) {
         return false;
     }
 
     /** Whether nodes are down because of the operation. */
-    default boolean hasStopped(Operation now) {
+    default boolean hasStoppedNodes(Operation current) {
         return false;
     }
 
     /** What clients lose if the operation is rolled back now, in words. */
-    default List<String> lossOfAbort(Operation operation) {
+    default List<String> rollbackLosses(Operation operation) {
         return List.of();
     }
 }

@@ -5,7 +5,7 @@ public interface OperationListener {
     OperationListener NONE = new OperationListener() {};
 
     /** Whether the step is done already is being asked, which can take a while on a host. */
-    default void examined(int step, String name) {}
+    default void checking(int step, String name) {}
 
     /** An action, or an undo, begins. */
     default ProgressListener started(int step, String name) {
@@ -15,7 +15,7 @@ public interface OperationListener {
     default void done(int step, String name) {}
 
     /** The proof held before anything was done. */
-    default void found(int step, String name) {}
+    default void alreadyDone(int step, String name) {}
 
     default void failed(int step, String name) {}
 

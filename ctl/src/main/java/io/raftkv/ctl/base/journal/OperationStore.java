@@ -35,7 +35,7 @@ public final class OperationStore {
     private static final String JOURNAL = ".journal";
     private static final String LOCK = ".lock";
     private static final Pattern ID = Pattern.compile("[0-9a-f]{4,8}");
-    private static final int SHORT_IDS_TRIED = 100;
+    private static final int SHORT_ID_ATTEMPTS = 100;
 
     private final Disk disk;
     private final Path directory;
@@ -53,7 +53,7 @@ public final class OperationStore {
     /**
      * Begins an operation: durable, and locked for this process, when it returns. Old ended ones are forgotten.
      *
-     * @param id from {@link #freeId}
+     * @param id from {@link #newId}
      * @param context name of the cluster's context
      * @throws CtlException when an unfinished operation works on the same subject
      */
@@ -62,10 +62,10 @@ public final class OperationStore {
             throws IOException {
         try (OperationLock ignored = lockDirectory()) {
             List<StoredOperation> stored = list();
-            stored.forEach(other -> requireOtherSubject(other, procedure.subject()));
+            stored.forEach(other -> requireNoConflict(other, procedure.subject()));
             prune(stored);
             Path path = journal(id);
-            OperationLock lock = OperationLock.take(lock(id), "operation " + id, message -> {});
+            OperationLock lock = OperationLock.acquire(lock(id), "operation " + id, message -> {});
             try {
                 Begun begun = new Begun(
                         JournalRecord.FORMAT_VERSION,
@@ -90,9 +90,9 @@ public final class OperationStore {
     }
 
     /** An id that no operation here has, short enough to be typed. */
-    public String freeId() throws IOException {
+    public String newId() throws IOException {
         for (int tried = 0; ; tried++) {
-            int digits = tried < SHORT_IDS_TRIED ? 4 : 8;
+            int digits = tried < SHORT_ID_ATTEMPTS ? 4 : 8;
             String id = String.format(Locale.ROOT, "%08x", random.nextInt()).substring(8 - digits);
             if (!disk.exists(journal(id)) && !disk.exists(lock(id))) {
                 return id;
@@ -103,25 +103,25 @@ public final class OperationStore {
     /** @throws CtlException when an unfinished operation works on the subject */
     public void requireFree(String subject) throws IOException {
         if (disk.exists(directory)) {
-            list().forEach(other -> requireOtherSubject(other, subject));
+            list().forEach(other -> requireNoConflict(other, subject));
         }
     }
 
-    private static void requireOtherSubject(StoredOperation other, String subject) {
+    private static void requireNoConflict(StoredOperation other, String subject) {
         if (!other.isUnfinished() || !other.operation().get().begun().subject().equals(subject)) {
             return;
         }
-        String what = "operation " + other.id() + " ("
+        String description = "operation " + other.id() + " ("
                 + other.operation().get().begun().title() + ")";
         if (other.pid().isPresent()) {
             throw new CtlException(
                     ExitCode.LOCKED,
-                    what + " is running, in process " + other.pid().get(),
+                    description + " is running, in process " + other.pid().get(),
                     "raftkvctl op list");
         }
         throw new CtlException(
                 ExitCode.REFUSED,
-                what + " was interrupted and is not finished; nothing was changed",
+                description + " was interrupted and is not finished; nothing was changed",
                 "raftkvctl op resume " + other.id() + ", or raftkvctl op abort " + other.id());
     }
 
@@ -135,12 +135,12 @@ public final class OperationStore {
     /**
      * Opens an operation to resume it or to roll it back.
      *
-     * @param takenOver hears of a process that had it and is gone
+     * @param onTakeover hears of a process that had it and is gone
      * @throws CtlException when there is none, when another process is at it, or when its journal is damaged
      */
-    public LockedOperation open(String id, Consumer<String> takenOver) throws IOException {
+    public LockedOperation open(String id, Consumer<String> onTakeover) throws IOException {
         requireExisting(id);
-        OperationLock lock = OperationLock.take(lock(id), "operation " + id, takenOver);
+        OperationLock lock = OperationLock.acquire(lock(id), "operation " + id, onTakeover);
         try {
             return new LockedOperation(journal(id), JournalFile.open(disk, journal(id)), lock);
         } catch (IOException | RuntimeException e) {
@@ -152,16 +152,16 @@ public final class OperationStore {
     /** @throws CtlException when there is none */
     public StoredOperation read(String id) throws IOException {
         requireExisting(id);
-        return stored(id).orElseThrow(() -> noSuch(id));
+        return stored(id).orElseThrow(() -> notFound(id));
     }
 
     private void requireExisting(String id) throws IOException {
         if (!ID.matcher(id).matches() || !disk.exists(journal(id))) {
-            throw noSuch(id);
+            throw notFound(id);
         }
     }
 
-    private CtlException noSuch(String id) {
+    private CtlException notFound(String id) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 "there is no operation '" + id + "' in " + directory,
@@ -170,12 +170,12 @@ public final class OperationStore {
 
     /** All operations, the newest first. */
     public List<StoredOperation> list() throws IOException {
-        List<StoredOperation> found = new ArrayList<>();
+        List<StoredOperation> operations = new ArrayList<>();
         for (String id : ids()) {
-            stored(id).ifPresent(found::add);
+            stored(id).ifPresent(operations::add);
         }
-        found.sort(Comparator.comparing(OperationStore::begunMillis).reversed());
-        return found;
+        operations.sort(Comparator.comparing(OperationStore::begunMillis).reversed());
+        return operations;
     }
 
     /** Names only, without a look into the files. */
@@ -213,7 +213,7 @@ public final class OperationStore {
         Set<String> known = stored.stream().map(StoredOperation::id).collect(Collectors.toSet());
         for (String id : ids()) {
             if (!known.contains(id) && OperationLock.holder(lock(id)).isEmpty()) {
-                forget(id);
+                delete(id);
             }
         }
         int kept = 0;
@@ -224,12 +224,12 @@ public final class OperationStore {
             kept++;
             long age = clock.millis() - each.operation().get().lastMillis();
             if (kept > retention.count() || age > retention.age().toMillis()) {
-                forget(each.id());
+                delete(each.id());
             }
         }
     }
 
-    private void forget(String id) throws IOException {
+    private void delete(String id) throws IOException {
         disk.delete(journal(id));
         if (disk.exists(lock(id))) {
             disk.delete(lock(id));
@@ -258,26 +258,27 @@ public final class OperationStore {
         }
 
         /**
-         * @param what is locked, for the message, e.g. {@code operation 9f2c}
-         * @param takenOver hears of a holder that is gone
+         * @param description is locked, for the message, e.g. {@code operation 9f2c}
+         * @param onTakeover hears of a holder that is gone
          * @throws CtlException {@link ExitCode#LOCKED} when a living process has it
          */
-        static OperationLock take(Path file, String what, Consumer<String> takenOver) throws IOException {
+        static OperationLock acquire(Path file, String description, Consumer<String> onTakeover) throws IOException {
             FileChannel channel = open(file);
             try {
-                boolean taken = tryLock(channel);
-                Optional<ProcessIdentity> before = parse(content(channel));
-                if (!taken) {
+                boolean acquired = tryLock(channel);
+                Optional<ProcessIdentity> previousHolder = parse(content(channel));
+                if (!acquired) {
                     throw new CtlException(
                             ExitCode.LOCKED,
-                            what + " is being run by "
-                                    + before.map(holder -> "process " + holder.pid())
+                            description + " is being run by "
+                                    + previousHolder
+                                            .map(holder -> "process " + holder.pid())
                                             .orElse("another process"),
                             "raftkvctl op list");
                 }
-                if (before.isPresent()) {
-                    takenOver.accept(what + ": process " + before.get().pid()
-                            + " is no longer running; taking over the operation");
+                if (previousHolder.isPresent()) {
+                    onTakeover.accept(description + ": process "
+                            + previousHolder.get().pid() + " is no longer running; taking over the operation");
                 }
                 write(channel, ProcessIdentity.ofThisProcess().format());
                 return new OperationLock(channel);

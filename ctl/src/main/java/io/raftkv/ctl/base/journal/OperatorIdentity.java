@@ -34,7 +34,7 @@ public record OperatorIdentity(String user, String sudoUser, String host, String
     }
 
     /** For people: {@code root (sudo by eva) on node1 from 192.0.2.7}. */
-    public String words() {
+    public String describe() {
         return user + (sudoUser == null ? "" : " (sudo by " + sudoUser + ")") + " on " + host
                 + (from == null ? "" : " from " + from);
     }

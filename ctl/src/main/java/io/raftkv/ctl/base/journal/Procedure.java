@@ -52,9 +52,9 @@ public record Procedure(
     }
 
     /** The parameters as their kind knows them, of what a journal has. */
-    public static <T> T readParameters(JsonNode journalled, Class<T> type) {
+    public static <T> T readParameters(JsonNode journaled, Class<T> type) {
         try {
-            return Json.mapper().treeToValue(journalled, type);
+            return Json.mapper().treeToValue(journaled, type);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

@@ -16,5 +16,5 @@ public interface ProcedureKind {
     /**
      * Removes what only the proofs needed, once the operation has ended; called again if it may not have finished.
      */
-    default void tidy(Operation ended) throws IOException {}
+    default void cleanUp(Operation ended) throws IOException {}
 }

@@ -7,12 +7,12 @@ public interface ProgressListener {
         public void bytes(long doneBytes, long totalBytes) {}
 
         @Override
-        public void note(String words) {}
+        public void note(String message) {}
     };
 
     /** @param totalBytes 0 when not known */
     void bytes(long doneBytes, long totalBytes);
 
     /** A few words, e.g. {@code voters 2 of 3}. */
-    void note(String words);
+    void note(String message);
 }

@@ -20,7 +20,7 @@ public interface Step {
      * @throws IOException or {@link io.raftkv.ctl.base.output.CtlException} when it cannot be told; the step is then
      *     neither repeated nor taken as done
      */
-    boolean isProven() throws IOException;
+    boolean isComplete() throws IOException;
 
     /**
      * The precondition, looked at before the action; nothing is changed here.
@@ -32,12 +32,12 @@ public interface Step {
     /**
      * Whether part of the effect already existed before the operation began: then a rollback always includes this step.
      */
-    default boolean isBegunEarly() {
+    default boolean hasPriorEffect() {
         return false;
     }
 
     /** Called only when the proof does not hold. May find what an earlier, interrupted action left. */
-    void act(ProgressListener listener) throws IOException;
+    void execute(ProgressListener listener) throws IOException;
 
     /**
      * Takes the effect back, of an action that may also have been interrupted or not have begun. May itself be

@@ -51,7 +51,7 @@ public record StepState(
         return with(undone ? StepPhase.UNDONE : StepPhase.NOT_UNDONE, !undone, atMillis, remark);
     }
 
-    private StepState with(StepPhase next, boolean acted, long atMillis, Optional<String> words) {
-        return new StepState(number, name, next, acted, beganMillis, Optional.of(atMillis), words);
+    private StepState with(StepPhase next, boolean acted, long atMillis, Optional<String> newNote) {
+        return new StepState(number, name, next, acted, beganMillis, Optional.of(atMillis), newNote);
     }
 }

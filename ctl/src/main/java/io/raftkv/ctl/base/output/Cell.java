@@ -5,7 +5,7 @@ import java.util.Objects;
 /** One field of a table, or a piece of a line. Whatever it is made of, its text can be seen and stays on its line. */
 public record Cell(String text, TextStyle style) {
     public Cell {
-        text = TerminalEscaper.ofLine(Objects.requireNonNull(text, "text"));
+        text = TerminalEscaper.escapeLine(Objects.requireNonNull(text, "text"));
         Objects.requireNonNull(style, "style");
     }
 

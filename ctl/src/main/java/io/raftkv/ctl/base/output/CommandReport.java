@@ -40,7 +40,7 @@ public final class CommandReport {
 
     private static List<Cell> cells(Object... pieces) {
         return Arrays.stream(pieces)
-                .map(piece -> piece instanceof Cell made ? made : Cell.of(piece))
+                .map(piece -> piece instanceof Cell existing ? existing : Cell.of(piece))
                 .toList();
     }
 
@@ -50,7 +50,7 @@ public final class CommandReport {
      *
      * @param indent of all lines but the first
      */
-    public CommandReport sentence(int indent, Object... pieces) {
+    public CommandReport wrappedLine(int indent, Object... pieces) {
         parts.add(new Prose(indent, Integer.MAX_VALUE, cells(pieces)));
         return this;
     }
@@ -111,14 +111,16 @@ public final class CommandReport {
 
     /** @param columns of the terminal, asked at most once */
     List<String> text(boolean wide, Palette palette, IntSupplier columns) {
-        boolean breaks = parts.stream()
+        boolean needsWidth = parts.stream()
                 .anyMatch(part -> part instanceof Prose
                         || part instanceof Item
-                        || part instanceof Rows rows && !rows.table().spare.isEmpty());
-        RenderOptions page = new RenderOptions(wide, palette, breaks ? columns.getAsInt() : Integer.MAX_VALUE);
+                        || part instanceof Rows rows
+                                && !rows.table().optionalColumns.isEmpty());
+        RenderOptions renderOptions =
+                new RenderOptions(wide, palette, needsWidth ? columns.getAsInt() : Integer.MAX_VALUE);
         List<String> lines = new ArrayList<>();
         for (Part part : parts) {
-            part.addTo(lines, page);
+            part.addTo(lines, renderOptions);
         }
         return lines;
     }
@@ -147,15 +149,15 @@ public final class CommandReport {
     record RenderOptions(boolean wide, Palette palette, int columns) {}
 
     private sealed interface Part {
-        void addTo(List<String> lines, RenderOptions page);
+        void addTo(List<String> lines, RenderOptions renderOptions);
 
         List<String> markdown();
     }
 
     private record Heading(int level, Cell text) implements Part {
         @Override
-        public void addTo(List<String> lines, RenderOptions page) {
-            new Line(List.of(text)).addTo(lines, page);
+        public void addTo(List<String> lines, RenderOptions renderOptions) {
+            new Line(List.of(text)).addTo(lines, renderOptions);
         }
 
         @Override
@@ -166,10 +168,10 @@ public final class CommandReport {
 
     private record Item(List<Cell> pieces) implements Part {
         @Override
-        public void addTo(List<String> lines, RenderOptions page) {
+        public void addTo(List<String> lines, RenderOptions renderOptions) {
             List<Cell> marked = new ArrayList<>(cells("- "));
             marked.addAll(pieces);
-            new Prose(2, Integer.MAX_VALUE, marked).addTo(lines, page);
+            new Prose(2, Integer.MAX_VALUE, marked).addTo(lines, renderOptions);
         }
 
         @Override
@@ -180,9 +182,9 @@ public final class CommandReport {
 
     private record Line(List<Cell> pieces) implements Part {
         @Override
-        public void addTo(List<String> lines, RenderOptions page) {
+        public void addTo(List<String> lines, RenderOptions renderOptions) {
             StringBuilder line = new StringBuilder();
-            pieces.forEach(piece -> line.append(page.palette().paint(piece.text(), piece.style())));
+            pieces.forEach(piece -> line.append(renderOptions.palette().paint(piece.text(), piece.style())));
             lines.add(line.toString());
         }
 
@@ -194,8 +196,8 @@ public final class CommandReport {
 
     private record Prose(int indent, int columnsMax, List<Cell> pieces) implements Part {
         @Override
-        public void addTo(List<String> lines, RenderOptions page) {
-            int columns = Math.min(columnsMax, page.columns());
+        public void addTo(List<String> lines, RenderOptions renderOptions) {
+            int columns = Math.min(columnsMax, renderOptions.columns());
             StringBuilder line = new StringBuilder();
             int used = 0;
             for (Cell piece : pieces) {
@@ -203,7 +205,7 @@ public final class CommandReport {
                 for (String word : piece.text().split("(?<=\\S )(?=\\S)")) {
                     if (used > indent && used + DisplayWidth.of(word.stripTrailing()) > columns) {
                         String whole = fitting.toString().stripTrailing();
-                        lines.add(line + page.palette().paint(whole, piece.style()));
+                        lines.add(line + renderOptions.palette().paint(whole, piece.style()));
                         line = new StringBuilder(" ".repeat(indent));
                         fitting = new StringBuilder();
                         used = indent;
@@ -211,7 +213,7 @@ public final class CommandReport {
                     fitting.append(word);
                     used += DisplayWidth.of(word);
                 }
-                line.append(page.palette().paint(fitting.toString(), piece.style()));
+                line.append(renderOptions.palette().paint(fitting.toString(), piece.style()));
             }
             lines.add(line.toString());
         }
@@ -224,9 +226,9 @@ public final class CommandReport {
 
     private record Rows(Table table, String ofNothing) implements Part {
         @Override
-        public void addTo(List<String> lines, RenderOptions page) {
+        public void addTo(List<String> lines, RenderOptions renderOptions) {
             boolean nothing = table.isEmpty() && !ofNothing.isEmpty();
-            lines.addAll(nothing ? List.of(ofNothing) : table.lines(page));
+            lines.addAll(nothing ? List.of(ofNothing) : table.lines(renderOptions));
         }
 
         @Override

@@ -31,7 +31,7 @@ public record Console(
     /** Set by the launcher, which can ask for each stream: any of {@code i}, {@code o}, {@code e}. */
     public static final String TERMINALS_PROPERTY = "raftkvctl.terminals";
 
-    private static final int USUAL_COLUMNS = 80;
+    private static final int DEFAULT_COLUMNS = 80;
 
     public Console(
             InputStream in,
@@ -40,7 +40,7 @@ public record Console(
             boolean inTerminal,
             boolean outTerminal,
             boolean errTerminal) {
-        this(in, out, err, inTerminal, outTerminal, errTerminal, new Screen(false, () -> USUAL_COLUMNS));
+        this(in, out, err, inTerminal, outTerminal, errTerminal, new Screen(false, () -> DEFAULT_COLUMNS));
     }
 
     /**
@@ -66,20 +66,20 @@ public record Console(
                 terminals.contains("i"),
                 terminals.contains("o"),
                 terminals.contains("e"),
-                new Screen(false, Console::columnsOfTerminal));
+                new Screen(false, Console::terminalWidth));
     }
 
     /** Java cannot ask for it; {@code stty} looks at its standard input. */
-    private static int columnsOfTerminal() {
+    private static int terminalWidth() {
         try {
             Process stty = new ProcessBuilder("sh", "-c", "stty size <&2 2>/dev/null")
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             String size = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
             int columns = Integer.parseInt(size.substring(size.indexOf(' ') + 1));
-            return columns > 0 ? columns : USUAL_COLUMNS;
-        } catch (IOException | NumberFormatException notKnown) {
-            return USUAL_COLUMNS;
+            return columns > 0 ? columns : DEFAULT_COLUMNS;
+        } catch (IOException | NumberFormatException unavailable) {
+            return DEFAULT_COLUMNS;
         }
     }
 

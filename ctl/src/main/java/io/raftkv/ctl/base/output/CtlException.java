@@ -81,13 +81,13 @@ public class CtlException extends RuntimeException {
         if (problem instanceof RemoteStorageException place) {
             return place.exitCode();
         }
-        return problem instanceof InsufficientSpaceException ? ExitCode.NO_ROOM : codeOfFiles(problem);
+        return problem instanceof InsufficientSpaceException ? ExitCode.NO_ROOM : codeOfFileError(problem);
     }
 
     /** The JDK tells most of these apart by the words of the C library only. */
-    private static ExitCode codeOfFiles(IOException problem) {
-        String words = String.valueOf(problem.getMessage());
-        if (words.endsWith("No space left on device") || words.endsWith("Disk quota exceeded")) {
+    private static ExitCode codeOfFileError(IOException problem) {
+        String message = String.valueOf(problem.getMessage());
+        if (message.endsWith("No space left on device") || message.endsWith("Disk quota exceeded")) {
             return ExitCode.NO_ROOM;
         }
         if (problem instanceof NoSuchFileException) {
@@ -95,9 +95,9 @@ public class CtlException extends RuntimeException {
         }
         if (problem instanceof FileTooLargeException
                 || problem instanceof NotDirectoryException
-                || words.endsWith("Not a directory")) {
+                || message.endsWith("Not a directory")) {
             return ExitCode.USAGE;
         }
-        return words.endsWith("Read-only file system") ? ExitCode.NOT_WRITABLE : ExitCode.FAILURE;
+        return message.endsWith("Read-only file system") ? ExitCode.NOT_WRITABLE : ExitCode.FAILURE;
     }
 }

@@ -15,7 +15,7 @@ final class DisplayWidth {
     }
 
     /** @return the start of the text, as much as fits */
-    static String cut(String text, int columns) {
+    static String truncate(String text, int columns) {
         int width = 0;
         for (int i = 0; i < text.length(); ) {
             int codePoint = text.codePointAt(i);

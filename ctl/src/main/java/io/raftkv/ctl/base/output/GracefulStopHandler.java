@@ -12,7 +12,7 @@ import sun.misc.SignalHandler;
  */
 public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier {
     private final Output output;
-    private final Map<Signal, SignalHandler> before = new LinkedHashMap<>();
+    private final Map<Signal, SignalHandler> previousHandlers = new LinkedHashMap<>();
     private volatile boolean requested;
 
     public GracefulStopHandler(Output output) {
@@ -20,7 +20,7 @@ public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier
         for (String name : new String[] {"INT", "TERM", "HUP"}) {
             try {
                 Signal signal = new Signal(name);
-                before.put(signal, Signal.handle(signal, this::request));
+                previousHandlers.put(signal, Signal.handle(signal, this::request));
             } catch (IllegalArgumentException e) {
                 continue; // kept by the virtual machine, which was told so with -Xrs
             }
@@ -34,11 +34,11 @@ public final class GracefulStopHandler implements AutoCloseable, BooleanSupplier
         requested = true;
         restore();
         output.console().err().print("\n");
-        output.say("stopping after this step; press Ctrl-C again to stop immediately");
+        output.info("stopping after this step; press Ctrl-C again to stop immediately");
     }
 
     private void restore() {
-        before.forEach(Signal::handle);
+        previousHandlers.forEach(Signal::handle);
     }
 
     @Override

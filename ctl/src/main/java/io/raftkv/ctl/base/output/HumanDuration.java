@@ -25,7 +25,7 @@ public final class HumanDuration {
     /**
      * The largest unit, and the next one where it still says something: {@code 12d}, {@code 3h12m}, {@code 4.2s}.
      */
-    public static String of(Duration duration) {
+    public static String format(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds < 1) {
             return duration.toMillis() + "ms";

@@ -17,8 +17,8 @@ public final class HumanSize {
      * @throws IllegalArgumentException if the text is not a number with a unit up to TiB, or is one like {@code 1.000 MB}
      */
     public static long parse(String text) {
-        ValueParsers.twoMeanings(text).ifPresent(words -> {
-            throw new IllegalArgumentException(words);
+        ValueParsers.ambiguityWarning(text).ifPresent(message -> {
+            throw new IllegalArgumentException(message);
         });
         try {
             Check.argument(!text.strip().matches("\\d*"), "a number without a unit");
@@ -28,7 +28,7 @@ public final class HumanSize {
         }
     }
 
-    public static String of(long bytes) {
+    public static String format(long bytes) {
         double value = bytes;
         int unit = 0;
         while (Math.abs(value) >= 1024 && unit < UNITS.length - 1) {

@@ -18,12 +18,12 @@ public final class HumanTime {
     /** All that is asked for lies in the past, so an age needs no further word. */
     private static final Pattern AGE = Pattern.compile("(\\d+\\s*[A-Za-z].*?)(?i: +ago)?");
 
-    private static final Pattern DAY =
+    private static final Pattern TIME_OF_DAY =
             Pattern.compile("(?:(?i:(today|yesterday)) +)?((?:[01]?\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d)?)");
-    private static final Pattern DOTTED = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
+    private static final Pattern DOTTED_DATE = Pattern.compile("^(\\d\\d)\\.(\\d\\d)\\.(\\d{4}),? +(\\d\\d:)");
 
     /** A day, a month or an hour of one digit. */
-    private static final Pattern SHORT =
+    private static final Pattern SINGLE_DIGIT =
             Pattern.compile("(?<![\\d:+-])\\d(?=\\.\\d\\d?\\.\\d{4}|\\.\\d{4},? |:\\d\\d)");
 
     private static final Pattern DATE_AND_TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[Tt]| +)(\\d\\d:[\\d:.]+)"
@@ -37,16 +37,17 @@ public final class HumanTime {
      * @throws IllegalArgumentException if the text is none of these, or a local time that the zone has twice or never
      */
     public static Instant parse(String text, Instant now, ZoneId zone) {
-        String given = text.strip();
-        Matcher age = AGE.matcher(given);
+        String input = text.strip();
+        Matcher age = AGE.matcher(input);
         if (age.matches()) {
-            return before(now, age.group(1));
+            return subtractAge(now, age.group(1));
         }
-        String iso = iso(dated(SHORT.matcher(given).replaceAll("0$0"), LocalDateTime.ofInstant(now, zone)));
+        String iso =
+                iso(resolveDate(SINGLE_DIGIT.matcher(input).replaceAll("0$0"), LocalDateTime.ofInstant(now, zone)));
         try {
             return OffsetDateTime.parse(iso).toInstant();
         } catch (DateTimeException withoutZone) {
-            return local(given, iso, zone);
+            return parseLocal(input, iso, zone);
         }
     }
 
@@ -55,18 +56,18 @@ public final class HumanTime {
     }
 
     /** A time of day is the last one of these; a date with dots has its day first, everywhere. */
-    private static String dated(String given, LocalDateTime now) {
-        Matcher day = DAY.matcher(given);
+    private static String resolveDate(String input, LocalDateTime now) {
+        Matcher day = TIME_OF_DAY.matcher(input);
         if (day.matches()) {
             LocalTime time = LocalTime.parse(day.group(2));
             boolean yesterday = "yesterday".equalsIgnoreCase(day.group(1))
                     || day.group(1) == null && time.isAfter(now.toLocalTime());
             return now.toLocalDate().minusDays(yesterday ? 1 : 0) + "T" + time;
         }
-        return DOTTED.matcher(given).replaceFirst("$3-$2-$1 $4");
+        return DOTTED_DATE.matcher(input).replaceFirst("$3-$2-$1 $4");
     }
 
-    private static Instant before(Instant now, String age) {
+    private static Instant subtractAge(Instant now, String age) {
         try {
             return now.minus(HumanDuration.parse(age)).truncatedTo(ChronoUnit.MILLIS);
         } catch (DateTimeException e) {
@@ -75,10 +76,10 @@ public final class HumanTime {
     }
 
     /** With a T before the time, and after it no blank, Z for UTC, and an offset such as +01:00. */
-    private static String iso(String given) {
-        Matcher parts = DATE_AND_TIME.matcher(given);
+    private static String iso(String input) {
+        Matcher parts = DATE_AND_TIME.matcher(input);
         if (!parts.matches()) {
-            return given;
+            return input;
         }
         String zone = parts.group(3).toUpperCase(Locale.ROOT);
         if (zone.equals("UTC") || zone.equals("GMT")) {
@@ -88,13 +89,13 @@ public final class HumanTime {
                 + zone.replaceFirst("^([+-]\\d\\d)$", "$1:00").replaceFirst("^([+-]\\d\\d)(\\d\\d)$", "$1:$2");
     }
 
-    private static Instant local(String given, String iso, ZoneId zone) {
+    private static Instant parseLocal(String input, String iso, ZoneId zone) {
         LocalDateTime time;
         try {
             time = LocalDateTime.parse(iso);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "'" + given
+                    "'" + input
                             + "' is not a time; use a value such as 2026-12-17T02:00:00Z, \"2026-12-17 03:00\" or"
                             + " \"2h ago\"",
                     e);
@@ -102,7 +103,7 @@ public final class HumanTime {
         List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
         if (offsets.size() != 1) {
             throw new IllegalArgumentException(
-                    "'" + given + "' " + (offsets.isEmpty() ? "does not exist" : "occurs twice") + " in " + zone
+                    "'" + input + "' " + (offsets.isEmpty() ? "does not exist" : "occurs twice") + " in " + zone
                             + " because of a clock change; specify the time in UTC, with a trailing Z");
         }
         return time.toInstant(offsets.get(0));

@@ -13,11 +13,11 @@ public final class InterruptHook implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** @param words asked for at the moment of the interruption, from another thread */
-    public static InterruptHook tell(Output output, Supplier<String> words) {
+    /** @param message asked for at the moment of the interruption, from another thread */
+    public static InterruptHook withMessage(Output output, Supplier<String> message) {
         return run(() -> {
             output.console().err().print("\n");
-            output.say(words.get());
+            output.info(message.get());
         });
     }
 

@@ -36,7 +36,7 @@ public final class LocalZone {
                 TimeZone.setDefault(zone.get());
             }
         } catch (IOException | DateTimeException e) {
-            err.println(TerminalEscaper.ofMessage("warning: times are in UTC, because TZ=" + variable
+            err.println(TerminalEscaper.escapeMessage("warning: times are in UTC, because TZ=" + variable
                     + " cannot be used: " + ErrorMessages.reason(e)));
             TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         }

@@ -20,7 +20,7 @@ public final class Markdown {
     }
 
     private static String inline(String text) {
-        return MARKUP.matcher(TerminalEscaper.ofLine(text).strip()).replaceAll("\\\\$0");
+        return MARKUP.matcher(TerminalEscaper.escapeLine(text).strip()).replaceAll("\\\\$0");
     }
 
     static String row(List<String> cells) {

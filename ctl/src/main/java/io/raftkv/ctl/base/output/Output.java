@@ -13,14 +13,14 @@ public final class Output {
     private final Palette outPalette;
     private final Palette errPalette;
 
-    /** @param colours whether colours are allowed at all; a stream that is no terminal stays without them */
-    public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colours) {
+    /** @param colors whether colours are allowed at all; a stream that is no terminal stays without them */
+    public Output(Console console, OutputFormat format, Verbosity verbosity, boolean colors) {
         this.console = console;
         this.format = format;
         this.verbosity = verbosity;
-        boolean allowed = colours && !console.screen().dumb();
-        this.outPalette = allowed && console.outTerminal() ? Palette.COLOURS : Palette.NONE;
-        this.errPalette = allowed && console.errTerminal() ? Palette.COLOURS : Palette.NONE;
+        boolean allowed = colors && !console.screen().dumb();
+        this.outPalette = allowed && console.outTerminal() ? Palette.COLORS : Palette.NONE;
+        this.errPalette = allowed && console.errTerminal() ? Palette.COLORS : Palette.NONE;
     }
 
     public Console console() {
@@ -32,7 +32,7 @@ public final class Output {
     }
 
     /** The same listener, with reports as text on stderr: for what a person reads before answering a question. */
-    public Output asConversation() {
+    public Output toStderr() {
         Console swapped = new Console(
                 console.in(),
                 console.err(),
@@ -41,7 +41,7 @@ public final class Output {
                 console.errTerminal(),
                 console.errTerminal(),
                 console.screen());
-        return new Output(swapped, OutputFormat.TABLE, verbosity, errPalette.hasColours());
+        return new Output(swapped, OutputFormat.TABLE, verbosity, errPalette.hasColors());
     }
 
     public boolean isQuiet() {
@@ -60,17 +60,17 @@ public final class Output {
         console.out().flush();
     }
 
-    /** As {@link #printMore}, but on a terminal it takes the place of the last one, as {@code --watch} does. */
-    public void printNext(CommandReport report) {
-        boolean forPeople = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
-        if (forPeople && console.outTerminal() && !console.screen().dumb()) {
+    /** As {@link #printStreamed}, but on a terminal it takes the place of the last one, as {@code --watch} does. */
+    public void printRefreshed(CommandReport report) {
+        boolean humanReadable = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
+        if (humanReadable && console.outTerminal() && !console.screen().dumb()) {
             console.out().print(CLEAR_SCREEN);
         }
-        printMore(report);
+        printStreamed(report);
     }
 
     /** Prints one of a stream of results: JSON on one line each, YAML as documents. */
-    public void printMore(CommandReport report) {
+    public void printStreamed(CommandReport report) {
         switch (format) {
             case JSON -> console.out().println(ResultSerializer.json(report.kind(), report.data(), true));
             case YAML -> console.out().print("---\n" + ResultSerializer.yaml(report.kind(), report.data()));
@@ -89,7 +89,7 @@ public final class Output {
     /** Programs get them as they are. */
     private void printNames(CommandReport report) {
         for (String name : report.names()) {
-            console.out().println(console.outTerminal() ? TerminalEscaper.ofLine(name) : name);
+            console.out().println(console.outTerminal() ? TerminalEscaper.escapeLine(name) : name);
         }
     }
 
@@ -99,72 +99,73 @@ public final class Output {
 
     /** Prints a line of another program's result as soon as it comes. */
     public void printLine(String line) {
-        console.out().println(TerminalEscaper.ofMessage(line));
+        console.out().println(TerminalEscaper.escapeMessage(line));
         console.out().flush();
     }
 
     /** Writes bytes as they are: a value, an exported stream. */
-    public void raw(byte[] bytes) {
+    public void writeRaw(byte[] bytes) {
         console.out().write(bytes, 0, bytes.length);
         console.out().flush();
     }
 
     /** Tells the person what is going on; silent with {@code --quiet}. */
-    public void say(String line) {
-        say("", line);
+    public void info(String line) {
+        info("", line);
     }
 
-    /** @param sign is printed as it is, with its colour */
-    private void say(String sign, String line) {
+    /** @param prefix is printed as it is, with its colour */
+    private void info(String prefix, String line) {
         if (!isQuiet()) {
-            console.err().println(sign + TerminalEscaper.ofMessage(line));
+            console.err().println(prefix + TerminalEscaper.escapeMessage(line));
         }
     }
 
     /** Asks something; the answer is read from the same line. */
-    public void ask(String question) {
-        console.err().print(TerminalEscaper.ofMessage(question));
+    public void prompt(String question) {
+        console.err().print(TerminalEscaper.escapeMessage(question));
         console.err().flush();
     }
 
     /** A step that succeeded. */
     public void done(String line) {
-        say(errPalette.paint("✓", TextStyle.GOOD) + " ", line);
+        info(errPalette.paint("✓", TextStyle.GOOD) + " ", line);
     }
 
     /** A step that failed; the error follows. */
     public void failed(String line) {
-        say(errPalette.paint("✗", TextStyle.BAD) + " ", line);
+        info(errPalette.paint("✗", TextStyle.BAD) + " ", line);
     }
 
     /** Something the person should know though the command goes on; also with {@code --quiet}. */
     public void warn(String line) {
-        console.err().println(errPalette.paint("warning:", TextStyle.WARNING) + " " + TerminalEscaper.ofMessage(line));
+        console.err()
+                .println(errPalette.paint("warning:", TextStyle.WARNING) + " " + TerminalEscaper.escapeMessage(line));
     }
 
     /**
      * A problem that needs no action, because it was fixed or the error mentions it, too; silent with {@code --quiet}.
      */
-    public void remark(String line) {
+    public void warnUnlessQuiet(String line) {
         if (!isQuiet()) {
             warn(line);
         }
     }
 
     /** Detail for {@code --verbose}. */
-    public void detail(String line) {
+    public void verbose(String line) {
         if (verbosity == Verbosity.VERBOSE) {
-            console.err().println(errPalette.paint(TerminalEscaper.ofMessage(line), TextStyle.FAINT));
+            console.err().println(errPalette.paint(TerminalEscaper.escapeMessage(line), TextStyle.FAINT));
         }
     }
 
     /** @param totalBytes 0 when not known */
-    public ProgressBar progress(String what, long totalBytes) {
-        return new ProgressBar(console, isQuiet(), what, totalBytes);
+    public ProgressBar progress(String label, long totalBytes) {
+        return new ProgressBar(console, isQuiet(), label, totalBytes);
     }
 
     /** For a step without a measure: shows the words, the time gone by, and the latest note. */
-    public ProgressBar waiting(String what) {
-        return new ProgressBar(console, isQuiet(), what, ProgressBar.NO_BYTES);
+    public ProgressBar waiting(String label) {
+        return new ProgressBar(console, isQuiet(), label, ProgressBar.INDETERMINATE);
     }
 }

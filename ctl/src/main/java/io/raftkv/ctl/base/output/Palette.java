@@ -5,20 +5,20 @@ import org.jline.jansi.Ansi;
 /** Turns meaning into colour, or into nothing. Jansi's escape builder is loaded only when colours are on. */
 public final class Palette {
     public static final Palette NONE = new Palette(false);
-    public static final Palette COLOURS = new Palette(true);
+    public static final Palette COLORS = new Palette(true);
 
-    private final boolean colours;
+    private final boolean colors;
 
-    private Palette(boolean colours) {
-        this.colours = colours;
+    private Palette(boolean colors) {
+        this.colors = colors;
     }
 
-    public boolean hasColours() {
-        return colours;
+    public boolean hasColors() {
+        return colors;
     }
 
     public String paint(String text, TextStyle style) {
-        if (!colours || style == TextStyle.PLAIN || text.isEmpty()) {
+        if (!colors || style == TextStyle.PLAIN || text.isEmpty()) {
             return text;
         }
         Ansi ansi = Ansi.ansi();

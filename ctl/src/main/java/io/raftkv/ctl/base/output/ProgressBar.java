@@ -12,20 +12,20 @@ public final class ProgressBar implements AutoCloseable {
     private static final long REDRAW_NANOS = Duration.ofMillis(100).toNanos();
     private static final long PLAIN_LINE_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int BAR_CELLS = 12;
-    private static final String CUT = "…";
+    private static final String ELLIPSIS = "…";
     /** What is left of the words when the figures need the rest of a narrow terminal. */
-    private static final int WORDS_COLUMNS_MIN = 10;
+    private static final int MIN_LABEL_COLUMNS = 10;
 
-    private static final String WHEEL = "|/-\\";
-    private static final long WHEEL_MILLIS = 100;
+    private static final String SPINNER = "|/-\\";
+    private static final long SPINNER_MILLIS = 100;
     /** In place of a total: there are no bytes to count. */
-    static final long NO_BYTES = -1;
+    static final long INDETERMINATE = -1;
 
     private final PrintStream err;
     private final IntSupplier columns;
-    private final boolean moving;
+    private final boolean animated;
     private final boolean silent;
-    private final String what;
+    private final String label;
     private final long totalBytes;
     private final long startNanos = System.nanoTime();
 
@@ -39,18 +39,18 @@ public final class ProgressBar implements AutoCloseable {
 
     private boolean closed;
 
-    ProgressBar(Console console, boolean silent, String what, long totalBytes) {
+    ProgressBar(Console console, boolean silent, String label, long totalBytes) {
         this.err = console.err();
         this.columns = console.screen().columns();
-        this.moving = console.errTerminal() && !console.screen().dumb();
+        this.animated = console.errTerminal() && !console.screen().dumb();
         this.silent = silent;
-        this.what = TerminalEscaper.ofLine(what);
+        this.label = TerminalEscaper.escapeLine(label);
         this.totalBytes = totalBytes;
     }
 
     /** Whether it is one line that moves, and not a new one now and then. */
-    boolean isMoving() {
-        return moving;
+    boolean isAnimated() {
+        return animated;
     }
 
     /** Counts {@code bytes} more as done. */
@@ -60,14 +60,14 @@ public final class ProgressBar implements AutoCloseable {
     }
 
     /** So many bytes are done by now. */
-    public synchronized void reach(long bytes) {
+    public synchronized void advanceTo(long bytes) {
         doneBytes = bytes;
         show();
     }
 
     /** @param note a few words behind the figures, e.g. {@code 3120 of 5000 files} */
     public synchronized void note(String note) {
-        this.note = TerminalEscaper.ofLine(note);
+        this.note = TerminalEscaper.escapeLine(note);
         show();
     }
 
@@ -78,43 +78,43 @@ public final class ProgressBar implements AutoCloseable {
 
     private void show() {
         long now = System.nanoTime();
-        if (silent || closed || now - lastShownNanos < (moving ? REDRAW_NANOS : PLAIN_LINE_NANOS)) {
+        if (silent || closed || now - lastShownNanos < (animated ? REDRAW_NANOS : PLAIN_LINE_NANOS)) {
             return;
         }
         lastShownNanos = now;
-        String figures = figures(Duration.ofNanos(now - startNanos));
-        if (moving) {
-            moveTo(fitting(figures));
+        String stats = stats(Duration.ofNanos(now - startNanos));
+        if (animated) {
+            redraw(fitToWidth(stats));
         } else {
-            err.println(what + figures + remark());
+            err.println(label + stats + noteSuffix());
         }
     }
 
-    private String remark() {
+    private String noteSuffix() {
         return note.isEmpty() ? "" : "  " + note;
     }
 
     /** A moving line that wraps would be left standing at every move. The note is cut first, then the words. */
-    private String fitting(String figures) {
+    private String fitToWidth(String stats) {
         if (columnsMax == 0) {
             columnsMax = Math.max(1, columns.getAsInt() - 1);
         }
-        String sign = totalBytes == NO_BYTES ? wheel() : "";
-        int room = columnsMax - DisplayWidth.of(sign + figures);
-        String words = what;
-        if (DisplayWidth.of(what) > room) {
-            words = DisplayWidth.cut(what, Math.max(WORDS_COLUMNS_MIN, room) - 1) + CUT;
+        String prefix = totalBytes == INDETERMINATE ? spinnerFrame() : "";
+        int availableColumns = columnsMax - DisplayWidth.of(prefix + stats);
+        String shownLabel = label;
+        if (DisplayWidth.of(label) > availableColumns) {
+            shownLabel = DisplayWidth.truncate(label, Math.max(MIN_LABEL_COLUMNS, availableColumns) - 1) + ELLIPSIS;
         }
-        return DisplayWidth.cut(sign + words + figures + remark(), columnsMax);
+        return DisplayWidth.truncate(prefix + shownLabel + stats + noteSuffix(), columnsMax);
     }
 
-    private String wheel() {
+    private String spinnerFrame() {
         long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
-        return WHEEL.charAt((int) (elapsedMillis / WHEEL_MILLIS % WHEEL.length())) + " ";
+        return SPINNER.charAt((int) (elapsedMillis / SPINNER_MILLIS % SPINNER.length())) + " ";
     }
 
     /** With blanks over what stood there, which needs no escape sequence. */
-    private void moveTo(String line) {
+    private void redraw(String line) {
         int width = DisplayWidth.of(line);
         err.print("\r" + line + " ".repeat(Math.max(0, shownColumns - width)));
         err.flush();
@@ -122,31 +122,31 @@ public final class ProgressBar implements AutoCloseable {
         lineOpen = true;
     }
 
-    private String figures(Duration elapsed) {
+    private String stats(Duration elapsed) {
         StringBuilder line = new StringBuilder();
         double seconds = Math.max(elapsed.toNanos() / 1e9, 1e-3);
         double rate = doneBytes / seconds;
-        if (totalBytes == NO_BYTES) {
-            return line.append("  ").append(HumanDuration.of(elapsed)).toString();
+        if (totalBytes == INDETERMINATE) {
+            return line.append("  ").append(HumanDuration.format(elapsed)).toString();
         }
         if (totalBytes > 0) {
-            double share = Math.min(1, (double) doneBytes / totalBytes);
-            int filled = (int) (share * BAR_CELLS);
-            if (moving) {
+            double fraction = Math.min(1, (double) doneBytes / totalBytes);
+            int filled = (int) (fraction * BAR_CELLS);
+            if (animated) {
                 line.append(" [")
                         .append("#".repeat(filled))
                         .append("-".repeat(BAR_CELLS - filled))
                         .append(']');
             }
-            line.append(String.format(" %3d%%", (int) (share * 100)));
-            line.append("  ").append(HumanSize.of(doneBytes)).append('/').append(HumanSize.of(totalBytes));
+            line.append(String.format(" %3d%%", (int) (fraction * 100)));
+            line.append("  ").append(HumanSize.format(doneBytes)).append('/').append(HumanSize.format(totalBytes));
         } else {
-            line.append("  ").append(HumanSize.of(doneBytes));
+            line.append("  ").append(HumanSize.format(doneBytes));
         }
-        line.append("  ").append(HumanSize.of((long) rate)).append("/s");
+        line.append("  ").append(HumanSize.format((long) rate)).append("/s");
         if (totalBytes > doneBytes && rate > 0) {
             Duration left = Duration.ofSeconds((long) Math.ceil((totalBytes - doneBytes) / rate));
-            line.append("  ETA ").append(HumanDuration.of(left));
+            line.append("  ETA ").append(HumanDuration.format(left));
         }
         return line.toString();
     }
@@ -156,7 +156,7 @@ public final class ProgressBar implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         if (lineOpen) {
-            moveTo("");
+            redraw("");
             err.print("\r");
             err.flush();
             lineOpen = false;

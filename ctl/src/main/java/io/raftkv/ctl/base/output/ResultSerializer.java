@@ -20,13 +20,13 @@ final class ResultSerializer {
 
     private ResultSerializer() {}
 
-    static String json(String kind, Object data, boolean onOneLine) {
+    static String json(String kind, Object data, boolean compact) {
         ObjectNode document = document(kind, data);
         try {
-            String text = onOneLine
+            String text = compact
                     ? Json.mapper().writeValueAsString(document)
                     : Json.mapper().writerWithDefaultPrettyPrinter().writeValueAsString(document);
-            return TerminalEscaper.ofMessage(text); // Jackson escapes only those of ASCII
+            return TerminalEscaper.escapeMessage(text); // Jackson escapes only those of ASCII
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,15 +6,15 @@ import java.io.IOException;
 public final class StdoutWriteException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean readerGone;
+    private final boolean brokenPipe;
 
-    StdoutWriteException(boolean readerGone, IOException cause) {
+    StdoutWriteException(boolean brokenPipe, IOException cause) {
         super("cannot write to standard output: " + cause.getMessage(), cause);
-        this.readerGone = readerGone;
+        this.brokenPipe = brokenPipe;
     }
 
     /** Whether it was a pipe whose reader has read enough, such as {@code head}: that is not an error. */
-    public boolean isReaderGone() {
-        return readerGone;
+    public boolean isBrokenPipe() {
+        return brokenPipe;
     }
 }

@@ -17,7 +17,7 @@ public final class Table {
     private final List<Column> columns;
     private final List<List<Cell>> rows = new ArrayList<>();
 
-    List<String> spare = List.of();
+    List<String> optionalColumns = List.of();
 
     private Table(List<Column> columns) {
         this.columns = List.copyOf(columns);
@@ -41,25 +41,25 @@ public final class Table {
         Check.argument(cells.length == columns.size(), "%s cells for %s columns", cells.length, columns.size());
         List<Cell> row = new ArrayList<>(cells.length);
         for (Object cell : cells) {
-            row.add(cell instanceof Cell made ? made : Cell.of(cell));
+            row.add(cell instanceof Cell existing ? existing : Cell.of(cell));
         }
         rows.add(row);
         return this;
     }
 
     /** Adds a line that belongs to no column, for what is between two rows. */
-    public Table remark(Object text) {
-        rows.add(List.of(text instanceof Cell made ? made : Cell.of(text)));
+    public Table spanningRow(Object text) {
+        rows.add(List.of(text instanceof Cell existing ? existing : Cell.of(text)));
         return this;
     }
 
     /** Columns that are left out, in this order, until the table fits into a terminal. The wide form has them. */
-    public Table sparing(String... headings) {
-        spare = List.of(headings);
+    public Table withOptionalColumns(String... headings) {
+        optionalColumns = List.of(headings);
         return this;
     }
 
-    private boolean isRemark(List<Cell> row) {
+    private boolean isSpanningRow(List<Cell> row) {
         return row.size() < columns.size();
     }
 
@@ -72,82 +72,86 @@ public final class Table {
         return lines(new RenderOptions(wide, palette, Integer.MAX_VALUE));
     }
 
-    List<String> lines(RenderOptions page) {
-        Palette palette = page.palette();
+    List<String> lines(RenderOptions renderOptions) {
+        Palette palette = renderOptions.palette();
         int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++) {
             widths[i] = DisplayWidth.of(columns.get(i).heading());
             for (List<Cell> row : rows) {
-                if (!isRemark(row)) {
+                if (!isSpanningRow(row)) {
                     widths[i] = Math.max(widths[i], DisplayWidth.of(row.get(i).text()));
                 }
             }
         }
-        List<Integer> shown = shown(widths, page);
+        List<Integer> visibleColumns = visibleColumns(widths, renderOptions);
         List<String> lines = new ArrayList<>(rows.size() + 1);
         List<Cell> headings = columns.stream()
                 .map(column -> new Cell(column.heading(), TextStyle.STRONG))
                 .toList();
-        lines.add(line(headings, widths, shown, palette));
+        lines.add(line(headings, widths, visibleColumns, palette));
         for (List<Cell> row : rows) {
             lines.add(
-                    isRemark(row)
+                    isSpanningRow(row)
                             ? palette.paint(row.get(0).text(), row.get(0).style())
-                            : line(row, widths, shown, palette));
+                            : line(row, widths, visibleColumns, palette));
         }
         return lines;
     }
 
     /** A remark is a row with one cell; Markdown leaves the others empty. */
     List<String> markdown() {
-        List<Integer> shown = shown(new int[columns.size()], new RenderOptions(false, Palette.NONE, Integer.MAX_VALUE));
+        List<Integer> visibleColumns =
+                visibleColumns(new int[columns.size()], new RenderOptions(false, Palette.NONE, Integer.MAX_VALUE));
         List<String> lines = new ArrayList<>();
-        lines.add(Markdown.row(shown.stream().map(i -> columns.get(i).heading()).toList()));
-        lines.add(Markdown.row(shown.stream()
+        lines.add(Markdown.row(
+                visibleColumns.stream().map(i -> columns.get(i).heading()).toList()));
+        lines.add(Markdown.row(visibleColumns.stream()
                 .map(i -> columns.get(i).alignRight() ? "--:" : "---")
                 .toList()));
         for (List<Cell> row : rows) {
-            List<Cell> cells =
-                    isRemark(row) ? row : shown.stream().map(row::get).toList();
+            List<Cell> cells = isSpanningRow(row)
+                    ? row
+                    : visibleColumns.stream().map(row::get).toList();
             lines.add(Markdown.row(cells.stream().map(Cell::text).toList()));
         }
         return lines;
     }
 
-    private List<Integer> shown(int[] widths, RenderOptions page) {
-        List<Integer> shown = IntStream.range(0, widths.length)
-                .filter(i -> page.wide() || !columns.get(i).wideOnly())
+    private List<Integer> visibleColumns(int[] widths, RenderOptions renderOptions) {
+        List<Integer> visibleColumns = IntStream.range(0, widths.length)
+                .filter(i -> renderOptions.wide() || !columns.get(i).wideOnly())
                 .boxed()
                 .collect(Collectors.toCollection(ArrayList::new));
-        for (String heading : page.wide() ? List.<String>of() : spare) {
-            if (shown.stream().mapToInt(i -> widths[i] + GAP.length()).sum() - GAP.length() > page.columns()) {
-                shown.removeIf(i -> columns.get(i).heading().equals(heading));
+        for (String heading : renderOptions.wide() ? List.<String>of() : optionalColumns) {
+            if (visibleColumns.stream().mapToInt(i -> widths[i] + GAP.length()).sum() - GAP.length()
+                    > renderOptions.columns()) {
+                visibleColumns.removeIf(i -> columns.get(i).heading().equals(heading));
             }
         }
-        return shown;
+        return visibleColumns;
     }
 
-    private String line(List<Cell> cells, int[] widths, List<Integer> shown, Palette palette) {
+    private String line(List<Cell> cells, int[] widths, List<Integer> visibleColumns, Palette palette) {
         StringBuilder line = new StringBuilder();
         int pending = 0; // blanks are written only when something follows them
         boolean first = true;
-        for (int i : shown) {
+        for (int i : visibleColumns) {
             if (!first) {
                 pending += GAP.length();
             }
             first = false;
             Cell cell = cells.get(i);
-            int blanks = widths[i] - DisplayWidth.of(cell.text());
+            int padding = widths[i] - DisplayWidth.of(cell.text());
             boolean right = columns.get(i).alignRight();
             if (right) {
-                pending += blanks;
+                pending += padding;
             }
             if (!cell.text().isEmpty()) {
                 line.append(" ".repeat(pending)).append(palette.paint(cell.text(), cell.style()));
                 pending = 0;
             }
             if (!right) {
-                pending += blanks;
+                pending += padding;
             }
         }
         return line.toString();

@@ -8,7 +8,7 @@ public final class TerminalEscaper {
     private TerminalEscaper() {}
 
     /** Text that must stay on its line: a key, a cell of a table. */
-    static String ofLine(String text) {
+    static String escapeLine(String text) {
         return escape(text, "");
     }
 
@@ -16,7 +16,7 @@ public final class TerminalEscaper {
      * Text that may have several lines: a message. A JSON document stays the same one, because only its strings can hold
      * control characters.
      */
-    public static String ofMessage(String text) {
+    public static String escapeMessage(String text) {
         return escape(text, "\n\t");
     }
 

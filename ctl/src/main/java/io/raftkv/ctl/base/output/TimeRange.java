@@ -24,110 +24,112 @@ import java.util.regex.Pattern;
  */
 public record TimeRange(Instant since, Instant until) {
     /** For the help of both options. */
-    public static final String FORMS =
+    public static final String FORMATS_HELP =
             "an age such as 12h, or a time such as 02:00, \"yesterday 23:00\" or \"2026-01-02 03:04\"";
 
     /** Two times of day that are further apart across midnight were more likely typed in the wrong order. */
-    private static final Duration NIGHT_MAX = Duration.ofHours(18);
+    private static final Duration MAX_OVERNIGHT_LENGTH = Duration.ofHours(18);
 
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d?-\\d\\d?|\\d\\d?\\.\\d\\d?\\.\\d{4}");
 
     /**
-     * @param since as typed; {@code null} for {@code usual} before the end
+     * @param since as typed; {@code null} for {@code defaultLength} before the end
      * @param until as typed; {@code null} for now
      * @return a stretch that ends now at the latest
      * @throws CtlException for a text that is no time, and if the stretch is empty
      */
-    public static TimeRange parse(String since, String until, Duration usual, Instant now, ZoneId zone) {
-        TimeRange asked = until == null
-                ? new TimeRange(since == null ? now.minus(usual) : start(since, now, zone), now)
-                : closed(since, until, usual, now, zone);
-        if (asked.since.isAfter(now)) {
-            throw new CtlException(ExitCode.USAGE, "--since is in the future: " + words(asked.since, zone));
+    public static TimeRange parse(String since, String until, Duration defaultLength, Instant now, ZoneId zone) {
+        TimeRange requested = until == null
+                ? new TimeRange(since == null ? now.minus(defaultLength) : start(since, now, zone), now)
+                : parseBounded(since, until, defaultLength, now, zone);
+        if (requested.since.isAfter(now)) {
+            throw new CtlException(ExitCode.USAGE, "--since is in the future: " + format(requested.since, zone));
         }
-        if (!asked.until.isAfter(asked.since)) {
+        if (!requested.until.isAfter(requested.since)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    "--until (" + words(asked.until, zone) + ") must be later than --since (" + words(asked.since, zone)
-                            + ")");
+                    "--until (" + format(requested.until, zone) + ") must be later than --since ("
+                            + format(requested.since, zone) + ")");
         }
-        return asked.until.isAfter(now) ? new TimeRange(asked.since, now) : asked;
+        return requested.until.isAfter(now) ? new TimeRange(requested.since, now) : requested;
     }
 
     /** {@code --since} of a stretch without an end. */
     public static Instant start(String since, Instant now, ZoneId zone) {
-        return read(
+        return parseOption(
                 "--since",
-                () -> TimeOfDay.in(since, zone)
-                        .map(time -> time.lastUntil(now).toInstant())
+                () -> TimeOfDay.parse(since, zone)
+                        .map(time -> time.latestAtOrBefore(now).toInstant())
                         .or(() -> day(since, now, zone)
                                 .map(day -> day.atStartOfDay(zone).toInstant()))
                         .orElseGet(() -> moment(since, now, zone)));
     }
 
     private static Instant end(String until, Instant now, ZoneId zone) {
-        return read(
+        return parseOption(
                 "--until",
-                () -> TimeOfDay.in(until, zone)
-                        .map(time -> late(time.lastUntil(now)))
+                () -> TimeOfDay.parse(until, zone)
+                        .map(time -> laterOffsetInstant(time.latestAtOrBefore(now)))
                         .or(() -> day(until, now, zone)
                                 .map(day -> day.plusDays(1).atStartOfDay(zone).toInstant()))
                         .orElseGet(() -> moment(until, now, zone)));
     }
 
-    private static TimeRange closed(String since, String until, Duration usual, Instant now, ZoneId zone) {
+    private static TimeRange parseBounded(
+            String since, String until, Duration defaultLength, Instant now, ZoneId zone) {
         Instant end = end(until, now, zone);
         if (since == null) {
-            return new TimeRange((end.isAfter(now) ? now : end).minus(usual), end);
+            return new TimeRange((end.isAfter(now) ? now : end).minus(defaultLength), end);
         }
-        Optional<TimeOfDay> first = TimeOfDay.in(since, zone);
-        Optional<TimeOfDay> last = TimeOfDay.in(until, zone);
+        Optional<TimeOfDay> first = TimeOfDay.parse(since, zone);
+        Optional<TimeOfDay> last = TimeOfDay.parse(until, zone);
         if (first.isPresent() && last.isPresent()) {
             return between(first.get(), last.get(), now);
         }
         Instant start = start(since, first.isPresent() && end.isBefore(now) ? end : now, zone);
         boolean age = HumanTime.isAge(since);
         return new TimeRange(
-                start, last.isEmpty() || age ? end : late(last.get().firstAfter(start)));
+                start,
+                last.isEmpty() || age ? end : laterOffsetInstant(last.get().firstAfter(start)));
     }
 
     /** The stretch that is under way, if it ends today; else the last one that is over. */
     private static TimeRange between(TimeOfDay first, TimeOfDay last, Instant now) {
-        ZonedDateTime start = first.lastUntil(now);
+        ZonedDateTime start = first.latestAtOrBefore(now);
         ZonedDateTime end = last.firstAfter(start.toInstant());
         if (end.toLocalDate().isAfter(LocalDate.ofInstant(now, last.zone()))) {
             start = first.on(start.toLocalDate().minusDays(1));
             end = last.firstAfter(start.toInstant());
         }
-        if (!last.time().isAfter(first.time()) && Duration.between(start, end).compareTo(NIGHT_MAX) > 0) {
+        if (!last.time().isAfter(first.time()) && Duration.between(start, end).compareTo(MAX_OVERNIGHT_LENGTH) > 0) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--until (" + last.time() + ") must be later than --since (" + first.time() + ")",
                     "if the period spans two days, specify the first day: --since \"yesterday " + first.time() + "\"");
         }
-        return new TimeRange(start.toInstant(), late(end));
+        return new TimeRange(start.toInstant(), laterOffsetInstant(end));
     }
 
     /** When the clocks go back, a stretch covers an hour that comes twice both times. */
-    private static Instant late(ZonedDateTime end) {
+    private static Instant laterOffsetInstant(ZonedDateTime end) {
         return end.withLaterOffsetAtOverlap().toInstant();
     }
 
     private static Optional<LocalDate> day(String text, Instant now, ZoneId zone) {
-        String given = text.strip().toLowerCase(Locale.ROOT);
-        if (given.equals("today") || given.equals("yesterday")) {
-            return Optional.of(LocalDate.ofInstant(now, zone).minusDays(given.equals("today") ? 0 : 1));
+        String input = text.strip().toLowerCase(Locale.ROOT);
+        if (input.equals("today") || input.equals("yesterday")) {
+            return Optional.of(LocalDate.ofInstant(now, zone).minusDays(input.equals("today") ? 0 : 1));
         }
-        if (!DATE.matcher(given).matches()) {
+        if (!DATE.matcher(input).matches()) {
             return Optional.empty();
         }
-        String[] parts = given.split("[-.]");
-        int year = given.contains("-") ? 0 : 2;
+        String[] parts = input.split("[-.]");
+        int year = input.contains("-") ? 0 : 2;
         try {
             return Optional.of(LocalDate.of(
                     Integer.parseInt(parts[year]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2 - year])));
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("'" + given + "' is not a valid date", e);
+            throw new IllegalArgumentException("'" + input + "' is not a valid date", e);
         }
     }
 
@@ -135,7 +137,7 @@ public record TimeRange(Instant since, Instant until) {
         return text.strip().equalsIgnoreCase("now") ? now : HumanTime.parse(text, now, zone);
     }
 
-    private static Instant read(String option, Supplier<Instant> parser) {
+    private static Instant parseOption(String option, Supplier<Instant> parser) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
@@ -143,7 +145,7 @@ public record TimeRange(Instant since, Instant until) {
         }
     }
 
-    private static String words(Instant time, ZoneId zone) {
+    private static String format(Instant time, ZoneId zone) {
         return DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").format(time.atZone(zone));
     }
 
@@ -160,7 +162,7 @@ public record TimeRange(Instant since, Instant until) {
         private static final Pattern FORM = Pattern.compile(
                 "(?i)([01]?\\d|2[0-3])(?::([0-5]\\d)(?::([0-5]\\d))?)? *(?:([ap])\\.?m\\.?)? *(z|utc|gmt)?");
 
-        static Optional<TimeOfDay> in(String text, ZoneId zone) {
+        static Optional<TimeOfDay> parse(String text, ZoneId zone) {
             Matcher parts = FORM.matcher(text.strip());
             if (!parts.matches() || (parts.group(2) == null && parts.group(4) == null)) {
                 return Optional.empty();
@@ -189,7 +191,7 @@ public record TimeRange(Instant since, Instant until) {
                     : moment;
         }
 
-        ZonedDateTime lastUntil(Instant limit) {
+        ZonedDateTime latestAtOrBefore(Instant limit) {
             LocalDate day = LocalDate.ofInstant(limit, zone);
             return on(day).toInstant().isAfter(limit) ? on(day.minusDays(1)) : on(day);
         }

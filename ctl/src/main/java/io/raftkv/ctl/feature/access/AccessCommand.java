@@ -38,29 +38,35 @@ public final class AccessCommand extends GroupCommand {
     private record NodeAccess(String id, SecurityStage http, SecurityStage raft, SecurityStage tokens) {}
 
     /** How all of these commands end, except {@code rotate}. */
-    static CommandReport report(Invocation invocation, ClusterSecurity cluster, InsecureClients stragglers) {
+    static CommandReport report(Invocation invocation, ClusterSecurity cluster, InsecureClients insecureClients) {
         String name = invocation.context().name();
-        List<SecurityMode> all = cluster.protections();
+        List<SecurityMode> all = cluster.securityModes();
         String state = state(all);
         List<NodeAccess> nodes = cluster.members().stream()
                 .map(member -> new NodeAccess(
                         member.id(),
-                        member.protection().http(),
-                        member.protection().raft(),
-                        member.protection().tokens()))
+                        member.securityMode().http(),
+                        member.securityMode().raft(),
+                        member.securityMode().tokens()))
                 .toList();
         CommandReport report = CommandReport.of(
                         "Access",
-                        new Access(name, state, nodes, cluster.silent(), stragglers.clients(), stragglers.watchedMs()))
+                        new Access(
+                                name,
+                                state,
+                                nodes,
+                                cluster.silent(),
+                                insecureClients.clients(),
+                                insecureClients.watchedMs()))
                 .name(state);
         Table table = Table.withHeadings("NODE", "HTTP PORT", "RAFT PORT", "TOKEN");
         for (MemberSecurity member : cluster.members()) {
-            SecurityMode node = member.protection();
+            SecurityMode node = member.securityMode();
             table.row(
                     member.id(),
-                    portWords(node.http()),
-                    node.raft() == null ? "-" : portWords(node.raft()),
-                    tokenWords(node.tokens()));
+                    describePort(node.http()),
+                    node.raft() == null ? "-" : describePort(node.raft()),
+                    describeTokens(node.tokens()));
         }
         cluster.silent().forEach(id -> table.row(id, "unreachable", "", ""));
         report.line(
@@ -73,19 +79,19 @@ public final class AccessCommand extends GroupCommand {
                             default -> "partly secured";
                         })
                 .table(table);
-        return all.stream().anyMatch(SecurityMode::isLenient) ? stragglers.addTo(report) : report;
+        return all.stream().anyMatch(SecurityMode::isLenient) ? insecureClients.addTo(report) : report;
     }
 
     private static String state(List<SecurityMode> nodes) {
         List<SecurityStage> stages =
-                nodes.stream().flatMap(SecurityMode::parts).distinct().toList();
+                nodes.stream().flatMap(SecurityMode::stages).distinct().toList();
         if (stages.contains(SecurityStage.ABLE) || stages.contains(SecurityStage.CHANGING)) {
             return "changing";
         }
         return stages.size() == 1 ? stages.get(0).word() : "partly closed";
     }
 
-    private static String portWords(SecurityStage port) {
+    private static String describePort(SecurityStage port) {
         return switch (port) {
             case OPEN -> "no TLS";
             case ABLE -> "TLS optional, outbound plaintext";
@@ -94,7 +100,7 @@ public final class AccessCommand extends GroupCommand {
         };
     }
 
-    private static String tokenWords(SecurityStage tokens) {
+    private static String describeTokens(SecurityStage tokens) {
         return switch (tokens) {
             case OPEN -> "ignored";
             case ABLE, CHANGING -> "optional";
@@ -114,7 +120,7 @@ public final class AccessCommand extends GroupCommand {
     static final class AccessShowCommand extends CtlCommand {
         @Override
         protected ExitCode run(Invocation invocation) {
-            ClusterSecurity cluster = ClusterSecurity.look(invocation);
+            ClusterSecurity cluster = ClusterSecurity.fetch(invocation);
             invocation.print(report(invocation, cluster, InsecureClients.of(cluster)));
             return cluster.silent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }

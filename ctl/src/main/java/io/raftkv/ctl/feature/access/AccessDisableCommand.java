@@ -35,23 +35,23 @@ class AccessDisableCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
-        List<RolloutPhase> rounds = RolloutPhase.toOpen(cluster.protections()).stream()
-                .filter(round -> !halfway || round.stage() == SecurityStage.CHANGING)
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
+        List<RolloutPhase> phases = RolloutPhase.toDisable(cluster.securityModes()).stream()
+                .filter(rolloutPhase -> !halfway || rolloutPhase.stage() == SecurityStage.CHANGING)
                 .toList();
-        RestartPlan.requirePossible(invocation, cluster, rounds, HostCredentials.NONE);
-        if (!rounds.isEmpty()
-                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, rounds))) {
+        RestartPlan.requireEditable(invocation, cluster, phases, HostCredentials.NONE);
+        if (!phases.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
-        for (RolloutPhase round : rounds) {
-            if (round.stage() == SecurityStage.OPEN) {
-                invocation.contextTls().giveUp();
+        for (RolloutPhase rolloutPhase : phases) {
+            if (rolloutPhase.stage() == SecurityStage.OPEN) {
+                invocation.contextTls().disableTls();
             }
             new SecurityStageOperation(invocation)
-                    .carryOut(ClusterSecurity.toChange(invocation), round, HostCredentials.NONE);
+                    .execute(ClusterSecurity.fetchForChange(invocation), rolloutPhase, HostCredentials.NONE);
         }
-        ClusterSecurity after = ClusterSecurity.look(invocation);
+        ClusterSecurity after = ClusterSecurity.fetch(invocation);
         CommandReport report = AccessCommand.report(invocation, after, InsecureClients.of(after));
         invocation.print(
                 halfway
@@ -61,17 +61,17 @@ class AccessDisableCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> rounds) {
+    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> phases) {
         List<String> consequences = new ArrayList<>(
                 List.of("UNSECURED: any client that can connect to a node can read and change everything"));
-        if (!halfway && cluster.protections().stream().anyMatch(node -> node.http() != SecurityStage.OPEN)) {
+        if (!halfway && cluster.securityModes().stream().anyMatch(node -> node.http() != SecurityStage.OPEN)) {
             consequences.add("HTTPS clients fail once the last rolling restart begins; --halfway gives them time"
                     + " to switch to HTTP");
         }
         return new Plan(
                 "Disable TLS and authentication on " + invocation.context().name(),
-                rounds.stream()
-                        .map(round -> RestartPlan.step(cluster, round.words()))
+                phases.stream()
+                        .map(rolloutPhase -> RestartPlan.describeStep(cluster, rolloutPhase.description()))
                         .toList(),
                 consequences);
     }

@@ -60,43 +60,44 @@ class AccessEnableCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        Duration wanted = quietWanted();
+        Duration quietPeriod = parseQuietPeriod();
         AccessEnablePlanner planner = new AccessEnablePlanner(invocation, plain);
-        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), wanted, anyway);
+        AccessMigration migration = planner.plan(Optional.ofNullable(peerName), quietPeriod, anyway);
         if (!migration.rounds().isEmpty()
                 && !RestartPlan.isPermitted(invocation, change, migration.before(), planner.describe(migration))) {
             return ExitCode.OK;
         }
         ClusterSecurity cluster = change.dryRun() ? migration.before() : migration.carryOut(invocation);
-        boolean waits = migration.waitsForClients();
-        InsecureClients stragglers = InsecureClients.of(cluster);
-        CommandReport report = AccessCommand.report(invocation, cluster, stragglers);
+        boolean waitForClients = migration.waitsForClients();
+        InsecureClients insecureClients = InsecureClients.of(cluster);
+        CommandReport report = AccessCommand.report(invocation, cluster, insecureClients);
         if (migration.tokenExposed()) {
             report.line(
                     "the cluster token was sent over the network in plaintext; rotate it",
-                    waits ? " after the cluster is secured" : "",
+                    waitForClients ? " after the cluster is secured" : "",
                     ": raftkvctl access rotate");
         }
-        invocation.print(waits ? whatIsLeft(invocation, report, stragglers, wanted) : report);
-        return waits ? ExitCode.PARTIAL : ExitCode.OK;
+        invocation.print(waitForClients ? addNextSteps(invocation, report, insecureClients, quietPeriod) : report);
+        return waitForClients ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    private Duration quietWanted() {
+    private Duration parseQuietPeriod() {
         try {
-            Duration wanted = HumanDuration.parse(quietFor);
-            if (wanted.compareTo(InsecureClients.KEPT) > 0) {
+            Duration quietPeriod = HumanDuration.parse(quietFor);
+            if (quietPeriod.compareTo(InsecureClients.RETENTION) > 0) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "--quiet-for: nodes keep track of clients for only " + HumanDuration.of(InsecureClients.KEPT));
+                        "--quiet-for: nodes keep track of clients for only "
+                                + HumanDuration.format(InsecureClients.RETENTION));
             }
-            return wanted;
+            return quietPeriod;
         } catch (IllegalArgumentException e) {
             throw new CtlException(ExitCode.USAGE, "--quiet-for: " + e.getMessage(), null, e);
         }
     }
 
-    private CommandReport whatIsLeft(
-            Invocation invocation, CommandReport report, InsecureClients stragglers, Duration wanted) {
+    private CommandReport addNextSteps(
+            Invocation invocation, CommandReport report, InsecureClients insecureClients, Duration quietPeriod) {
         report.line("give each client a token: raftkvctl token create NAME --role write");
         if (!plain) {
             report.line(
@@ -108,12 +109,13 @@ class AccessEnableCommand extends CtlCommand {
                             .map(ca -> " and to trust " + ca)
                             .orElse(""));
         }
-        Duration left = wanted.minus(stragglers.quiet());
+        Duration remaining = quietPeriod.minus(insecureClients.quietPeriod());
         return report.line(
                 "then run this command again",
-                left.isNegative()
+                remaining.isNegative()
                         ? ""
-                        : ", not before " + TokenExpiryOption.shown(System.currentTimeMillis() + left.toMillis())
+                        : ", not before "
+                                + TokenExpiryOption.formatExpiry(System.currentTimeMillis() + remaining.toMillis())
                                 + "; to secure the cluster now, add --anyway");
     }
 

@@ -28,30 +28,32 @@ final class AccessEnablePlanner {
      * @param anyway whether to include the last round even if it locks out clients
      */
     AccessMigration plan(Optional<String> peerName, Duration quietPeriod, boolean anyway) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
         boolean exposed = !plain
-                && cluster.protections().stream().anyMatch(node -> node.http() == SecurityStage.OPEN)
+                && cluster.securityModes().stream().anyMatch(node -> node.http() == SecurityStage.OPEN)
                 && cluster.members().stream()
                         .anyMatch(member -> member.config()
                                 .value(SecretRotationOperation.KEY)
                                 .isPresent());
-        List<RolloutPhase> rounds = new ArrayList<>(RolloutPhase.toClose(cluster.protections(), !plain));
-        HostCredentials outfit = HostCredentials.of(invocation, cluster, !plain, peerName);
-        RestartPlan.requirePossible(invocation, cluster, rounds, outfit);
+        List<RolloutPhase> rounds = new ArrayList<>(RolloutPhase.toEnable(cluster.securityModes(), !plain));
+        HostCredentials hostCredentials = HostCredentials.of(invocation, cluster, !plain, peerName);
+        RestartPlan.requireEditable(invocation, cluster, rounds, hostCredentials);
         boolean waits = !anyway
                 && !rounds.isEmpty()
                 && concernsClients(cluster)
-                && (rounds.size() > 1 || InsecureClients.of(cluster).quiet().compareTo(quietPeriod) < 0);
+                && (rounds.size() > 1
+                        || InsecureClients.of(cluster).quietPeriod().compareTo(quietPeriod) < 0);
         if (waits) {
             rounds.remove(rounds.size() - 1);
         }
-        return new AccessMigration(cluster, rounds, outfit, plain, waits, exposed);
+        return new AccessMigration(cluster, rounds, hostCredentials, plain, waits, exposed);
     }
 
     /** Where only the Raft port changes, no client has anything to do. */
     private boolean concernsClients(ClusterSecurity cluster) {
-        return cluster.protections().stream()
-                .anyMatch(node -> node.closedTo(SecurityStage.CHANGING, !plain).isLenient());
+        return cluster.securityModes().stream()
+                .anyMatch(
+                        node -> node.tightenedTo(SecurityStage.CHANGING, !plain).isLenient());
     }
 
     /** Returns the plan that the operator confirms. The migration must have at least one round. */
@@ -59,7 +61,8 @@ final class AccessEnablePlanner {
         List<RolloutPhase> rounds = migration.rounds();
         List<String> steps = new ArrayList<>(
                 migration.outfit().steps(invocation).stream().map(Step::name).toList());
-        rounds.forEach(round -> steps.add(RestartPlan.step(migration.before(), round.words())));
+        rounds.forEach(
+                rolloutPhase -> steps.add(RestartPlan.describeStep(migration.before(), rolloutPhase.description())));
         String name = invocation.context().name();
         String needs = plain ? "a token" : "HTTPS, the CA certificate and a token";
         List<String> consequences = new ArrayList<>();

@@ -30,14 +30,14 @@ record AccessMigration(
 
     /** Runs the rounds, updates the context after each round, and returns the cluster's new state. */
     ClusterSecurity carryOut(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = follow(invocation, before, before.protections());
-        for (RolloutPhase round : rounds) {
+        ClusterSecurity cluster = follow(invocation, before, before.securityModes());
+        for (RolloutPhase rolloutPhase : rounds) {
             new SecurityStageOperation(invocation)
-                    .carryOut(cluster, round, round.equals(rounds.get(0)) ? outfit : HostCredentials.NONE);
+                    .execute(cluster, rolloutPhase, rolloutPhase.equals(rounds.get(0)) ? outfit : HostCredentials.NONE);
             cluster = follow(
                     invocation,
                     cluster,
-                    cluster.protections().stream().map(round::after).toList());
+                    cluster.securityModes().stream().map(rolloutPhase::applyTo).toList());
         }
         return cluster;
     }
@@ -54,7 +54,7 @@ record AccessMigration(
             for (String id : cluster.ids()) {
                 NodeEntry node = invocation.context().node(id).orElseThrow();
                 if (!Endpoint.parse(node.http()).secure()) {
-                    invocation.contextTls().follow(node);
+                    invocation.contextTls().enableTls(node);
                 }
             }
         }
@@ -63,6 +63,6 @@ record AccessMigration(
                         && (plain || !node.http().isBefore(SecurityStage.CHANGING)))) {
             AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
         }
-        return ClusterSecurity.toChange(invocation);
+        return ClusterSecurity.fetchForChange(invocation);
     }
 }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"raftkvctl access rotate", "# After all JWTs have been reissued", "raftkvctl access rotate --finish"})
 final class AccessRotateCommand extends CtlCommand {
-    private static final String BY_HAND = "rotate it manually: raftkvctl runbook show secret";
+    private static final String MANUAL_REMEDY = "rotate it manually: raftkvctl runbook show secret";
 
     @Option(
             names = "--finish",
@@ -50,26 +50,27 @@ final class AccessRotateCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterSecurity cluster = ClusterSecurity.toChange(invocation);
+        ClusterSecurity cluster = ClusterSecurity.fetchForChange(invocation);
         cluster.members().forEach(member -> requireSecretInFile(invocation, member));
-        SecretRotationOperation kind = new SecretRotationOperation(invocation);
+        SecretRotationOperation rotation = new SecretRotationOperation(invocation);
         List<String> files =
-                Parallel.each(cluster.ids(), node -> kind.fileOf(node).text());
+                Parallel.map(cluster.ids(), node -> rotation.fileOf(node).text());
         int number = nextNumber(files);
-        List<SecretRotationPhase> turns = Stream.of(SecretRotationPhase.values())
-                .filter(turn -> finish || turn != SecretRotationPhase.FORGET)
-                .filter(turn -> !files.stream().allMatch(text -> turn.isMadeIn(text, number)))
+        List<SecretRotationPhase> phases = Stream.of(SecretRotationPhase.values())
+                .filter(secretRotationPhase -> finish || secretRotationPhase != SecretRotationPhase.FORGET)
+                .filter(secretRotationPhase ->
+                        !files.stream().allMatch(text -> secretRotationPhase.isAppliedIn(text, number)))
                 .toList();
-        if (!turns.isEmpty()
-                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, turns))) {
+        if (!phases.isEmpty()
+                && !RestartPlan.isPermitted(invocation, change, cluster, plan(invocation, cluster, phases))) {
             return ExitCode.OK;
         }
-        for (SecretRotationPhase turn : turns) {
-            if (turn == SecretRotationPhase.FORGET
-                    && cluster.protections().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
+        for (SecretRotationPhase secretRotationPhase : phases) {
+            if (secretRotationPhase == SecretRotationPhase.FORGET
+                    && cluster.securityModes().stream().noneMatch(node -> node.tokens() == SecurityStage.OPEN)) {
                 AdminLogin.ensureAdministrator(invocation, cluster.ids().get(0));
             }
-            kind.carryOut(ClusterSecurity.toChange(invocation), turn, number);
+            rotation.execute(ClusterSecurity.fetchForChange(invocation), secretRotationPhase, number);
         }
         String name = invocation.context().name();
         CommandReport report =
@@ -84,7 +85,7 @@ final class AccessRotateCommand extends CtlCommand {
         }
         if (cluster.members().stream().anyMatch(AccessRotateCommand::hasOwnClusterToken)) {
             invocation.warn(
-                    "auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; " + BY_HAND);
+                    "auth.cluster_token is set explicitly, so it is not rotated with the JWT secret; " + MANUAL_REMEDY);
         }
         invocation.print(report);
         return finish ? ExitCode.OK : ExitCode.PARTIAL;
@@ -103,7 +104,7 @@ final class AccessRotateCommand extends CtlCommand {
                     ExitCode.REFUSED,
                     member.id() + " reads its JWT secret from " + origin + " instead of "
                             + file.file().path(),
-                    BY_HAND);
+                    MANUAL_REMEDY);
         }
     }
 
@@ -121,18 +122,18 @@ final class AccessRotateCommand extends CtlCommand {
                 .mapToInt(JwtSecret::number)
                 .max()
                 .orElse(0);
-        List<String> withTwo = files.stream()
+        List<String> filesWithTwoSecrets = files.stream()
                 .filter(text -> ServiceEnvFile.valueIn(text, SECOND_SECRET).isPresent())
                 .toList();
-        if (withTwo.isEmpty()) {
+        if (filesWithTwoSecrets.isEmpty()) {
             return highest + 1;
         }
-        boolean ours = highest > 0
-                && withTwo.stream()
-                        .allMatch(text -> SecretRotationPhase.USE.isMadeIn(text, highest)
-                                ? text.contains(SecretRotationOperation.SECOND_IS_OLD)
-                                : SecretRotationPhase.ACCEPT.isMadeIn(text, highest));
-        if (!ours) {
+        boolean managedRotation = highest > 0
+                && filesWithTwoSecrets.stream()
+                        .allMatch(text -> SecretRotationPhase.USE.isAppliedIn(text, highest)
+                                ? text.contains(SecretRotationOperation.OLD_SECRET_MARKER)
+                                : SecretRotationPhase.ACCEPT.isAppliedIn(text, highest));
+        if (!managedRotation) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "a manual rotation is in progress, so it is not known which of the two secrets is new",
@@ -141,11 +142,12 @@ final class AccessRotateCommand extends CtlCommand {
         return highest;
     }
 
-    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> turns) {
+    private Plan plan(Invocation invocation, ClusterSecurity cluster, List<SecretRotationPhase> phases) {
         return new Plan(
                 "Rotate the JWT secret of " + invocation.context().name(),
-                turns.stream()
-                        .map(turn -> RestartPlan.step(cluster, turn.words()))
+                phases.stream()
+                        .map(secretRotationPhase ->
+                                RestartPlan.describeStep(cluster, secretRotationPhase.description()))
                         .toList(),
                 List.of(
                         finish

@@ -18,8 +18,8 @@ final class AdminLogin {
         if (isAdministrator(invocation)) {
             return;
         }
-        WhoAmIResponse who = login.throughHostOf(NodeArgument.entry(invocation.context(), node));
-        invocation.readContextAgain();
+        WhoAmIResponse who = login.viaHost(NodeArgument.entry(invocation.context(), node));
+        invocation.reloadContext();
         if (!isAdministrator(invocation)) {
             throw new CtlException(
                     ExitCode.ACCESS_DENIED,
@@ -27,7 +27,8 @@ final class AdminLogin {
                     "the context now has a valid token: omit --token-file, and unset"
                             + " RAFTKVCTL_TOKEN_FILE and RAFTKVCTL_TOKEN");
         }
-        invocation.say("you are logged in as " + who.name() + ", " + TokenExpiryOption.until(who.expiresMs()));
+        invocation.info(
+                "you are logged in as " + who.name() + ", " + TokenExpiryOption.describeValidity(who.expiresMs()));
     }
 
     private static boolean isAdministrator(Invocation invocation) {

@@ -24,11 +24,11 @@ import java.util.Optional;
  */
 record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<String> silent) {
 
-    static ClusterSecurity look(Invocation invocation) {
+    static ClusterSecurity fetch(Invocation invocation) {
         invocation.client().nodes(); // says why, if nobody answers
-        ClusterStatus status = invocation.survey().takeTwice();
+        ClusterStatus status = invocation.survey().collectWithRetry();
         List<MemberSecurity> members =
-                Parallel.each(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
+                Parallel.map(status.members().stream().filter(NodeStatus::isUp).toList(), node -> {
                     AgentClient agent = invocation
                             .client()
                             .at(invocation
@@ -52,10 +52,10 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
      *
      * @throws CtlException unless every member answers, is new enough, and has a host in the context
      */
-    static ClusterSecurity toChange(Invocation invocation) throws IOException {
+    static ClusterSecurity fetchForChange(Invocation invocation) throws IOException {
         OperationRunner.store(invocation.environment())
                 .requireFree("context " + invocation.context().name());
-        ClusterSecurity cluster = look(invocation);
+        ClusterSecurity cluster = fetch(invocation);
         if (!cluster.silent.isEmpty()) {
             String node = cluster.silent.get(0);
             throw new CtlException(
@@ -88,16 +88,16 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
         }
         if (members.size() == 1 && context.nodes().isEmpty()) {
             boolean sudo = !OperatorIdentity.of(invocation.environment()).user().equals("root");
-            NodeEntry here = new NodeEntry(
+            NodeEntry localNode = new NodeEntry(
                     members.get(0).id(),
                     context.endpoints().get(0),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     sudo);
-            if (here.isLocal()) {
-                invocation.useContext(context.withNodes(List.of(here)));
-                return look(invocation);
+            if (localNode.isLocal()) {
+                invocation.useContext(context.withNodes(List.of(localNode)));
+                return fetch(invocation);
             }
         }
         entries(invocation);
@@ -133,7 +133,7 @@ record ClusterSecurity(ClusterStatus status, List<MemberSecurity> members, List<
         return members.stream().map(MemberSecurity::id).toList();
     }
 
-    List<SecurityMode> protections() {
-        return members.stream().map(MemberSecurity::protection).toList();
+    List<SecurityMode> securityModes() {
+        return members.stream().map(MemberSecurity::securityMode).toList();
     }
 }

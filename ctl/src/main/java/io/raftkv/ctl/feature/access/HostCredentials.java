@@ -34,32 +34,32 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
     /** @param peerName as the operator gave it */
     static HostCredentials of(
             Invocation invocation, ClusterSecurity cluster, boolean withTls, Optional<String> peerName) {
-        List<String> withSecret = needSecret(cluster) ? cluster.ids() : List.of();
-        List<SecurityMode> nodes = cluster.protections();
+        List<String> withSecret = needsSecret(cluster) ? cluster.ids() : List.of();
+        List<SecurityMode> nodes = cluster.securityModes();
         if (!withTls || nodes.stream().flatMap(SecurityMode::ports).noneMatch(SecurityStage.OPEN::equals)) {
             return new HostCredentials(List.of(), List.of(), NONE.peerName, withSecret);
         }
         List<NodeEntry> entries = cluster.entries(invocation);
         ClusterCertificates certificates = invocation.certificates();
-        List<Boolean> foreign = Parallel.each(entries, certificates::hasForeign);
+        List<Boolean> foreign = Parallel.map(entries, certificates::hasExternalCertificate);
         if (!foreign.contains(true)) {
             return new HostCredentials(
-                    cluster.ids(), balancers(invocation), peerName.orElse(NONE.peerName), withSecret);
+                    cluster.ids(), loadBalancerHosts(invocation), peerName.orElse(NONE.peerName), withSecret);
         }
         NodeEntry first = entries.get(foreign.indexOf(true));
-        String theirs = first.id() + " has a certificate in " + certificates.nodeFile(first)
+        String foreignCaMessage = first.id() + " has a certificate in " + certificates.nodeFile(first)
                 + " that was not issued by this context's CA";
         if (foreign.contains(false)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    theirs + ", and " + entries.get(foreign.indexOf(false)).id()
-                            + " has no certificate from the same CA",
+                    foreignCaMessage + ", and "
+                            + entries.get(foreign.indexOf(false)).id() + " has no certificate from the same CA",
                     "install node.pem and ca.pem from that CA on every host, or move them away on every host");
         }
         if (peerName.isEmpty() && nodes.stream().anyMatch(node -> node.raft() == SecurityStage.OPEN)) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    theirs + ". Anyone with a certificate from the same CA could impersonate a member",
+                    foreignCaMessage + ". Anyone with a certificate from the same CA could impersonate a member",
                     "add --peer-name NAME, with a name that appears only in the members' certificates,"
                             + " such as '*.db.corp'");
         }
@@ -67,22 +67,22 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
     }
 
     /** A secret that all nodes run with is kept, wherever they have it from. */
-    private static boolean needSecret(ClusterSecurity cluster) {
-        List<Optional<String>> marks = cluster.members().stream()
+    private static boolean needsSecret(ClusterSecurity cluster) {
+        List<Optional<String>> fingerprints = cluster.members().stream()
                 .map(member -> member.config().value(SecretRotationOperation.KEY))
                 .distinct()
                 .toList();
-        return marks.contains(Optional.<String>empty()) || marks.size() > 1;
+        return fingerprints.contains(Optional.<String>empty()) || fingerprints.size() > 1;
     }
 
     /** The hosts of endpoints that are no node's. */
-    private static List<String> balancers(Invocation invocation) {
-        List<String> ofNodes = invocation.context().nodes().stream()
+    private static List<String> loadBalancerHosts(Invocation invocation) {
+        List<String> nodeHosts = invocation.context().nodes().stream()
                 .map(node -> Endpoint.parse(node.http()).host())
                 .toList();
         return invocation.context().endpoints().stream()
                 .map(url -> Endpoint.parse(url).host())
-                .filter(host -> !ofNodes.contains(host))
+                .filter(host -> !nodeHosts.contains(host))
                 .toList();
     }
 
@@ -98,7 +98,7 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
             steps.add(new IssueCertificates(invocation.certificates(), entries(invocation, certified), moreNames));
         }
         if (!withSecret.isEmpty()) {
-            steps.add(JwtSecret.forAll(invocation.hosts(), entries(invocation, withSecret)));
+            steps.add(JwtSecret.distributionStep(invocation.hosts(), entries(invocation, withSecret)));
         }
         return steps;
     }
@@ -117,17 +117,17 @@ record HostCredentials(List<String> certified, List<String> moreNames, String pe
         }
 
         @Override
-        public boolean isProven() {
-            return !Parallel.each(nodes, certificates::has).contains(false);
+        public boolean isComplete() {
+            return !Parallel.map(nodes, certificates::hasValidCertificate).contains(false);
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             certificates.ensureAuthority();
             for (NodeEntry node : nodes) {
                 listener.note(node.id());
-                if (!certificates.has(node)) {
-                    certificates.give(node, moreNames);
+                if (!certificates.hasValidCertificate(node)) {
+                    certificates.issue(node, moreNames);
                 }
             }
         }

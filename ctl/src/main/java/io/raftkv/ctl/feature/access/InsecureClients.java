@@ -26,29 +26,29 @@ import java.util.stream.Collectors;
  */
 record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
     /** For how long a node remembers a client. */
-    static final Duration KEPT = Duration.ofHours(48);
+    static final Duration RETENTION = Duration.ofHours(48);
 
     /** A round goes on for a moment after its last restart, and only then does the context get a token. */
-    private static final Duration END_OF_ROUND = Duration.ofSeconds(30);
+    private static final Duration PHASE_GRACE_PERIOD = Duration.ofSeconds(30);
 
     /** What the command asks before it logs in, when it is run again after a resumed round. */
-    private static final Set<String> FIRST_LOOK = Set.of("GET /admin/config", "GET /admin/access", "GET /whoami");
+    private static final Set<String> PRE_LOGIN_ROUTES = Set.of("GET /admin/config", "GET /admin/access", "GET /whoami");
 
     static InsecureClients of(ClusterSecurity cluster) {
-        return of(Parallel.each(
+        return of(Parallel.map(
                 cluster.members().stream()
-                        .filter(member -> member.protection().isLenient())
+                        .filter(member -> member.securityMode().isLenient())
                         .toList(),
                 member -> member.agent().access()));
     }
 
-    static InsecureClients of(List<AccessResponse> answers) {
+    static InsecureClients of(List<AccessResponse> responses) {
         long watched =
-                answers.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
+                responses.stream().mapToLong(AccessResponse::watchedMs).min().orElse(0);
         Map<List<Object>, InsecureRequestSummary> clients = new LinkedHashMap<>();
-        answers.stream()
-                .flatMap(answer -> answer.unprotected().stream())
-                .filter(seen -> !isOfTheRound(seen, watched))
+        responses.stream()
+                .flatMap(response -> response.unprotected().stream())
+                .filter(seen -> !isMigrationRequest(seen, watched))
                 .sorted(Comparator.comparingLong(InsecureRequestSummary::agoMs))
                 .forEach(seen -> clients.merge(
                         Arrays.asList(seen.address(), seen.lacks(), seen.program(), seen.token()),
@@ -64,16 +64,16 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
         return new InsecureClients(List.copyOf(clients.values()), watched);
     }
 
-    private static boolean isOfTheRound(InsecureRequestSummary seen, long watchedMillis) {
-        if (!AgentClient.PROGRAM.equals(seen.program()) || seen.route() == null) {
+    private static boolean isMigrationRequest(InsecureRequestSummary seen, long watchedMillis) {
+        if (!AgentClient.USER_AGENT.equals(seen.program()) || seen.route() == null) {
             return false;
         }
-        return FIRST_LOOK.contains(seen.route())
-                || !seen.route().contains("/keys") && seen.agoMs() > watchedMillis - END_OF_ROUND.toMillis();
+        return PRE_LOGIN_ROUTES.contains(seen.route())
+                || !seen.route().contains("/keys") && seen.agoMs() > watchedMillis - PHASE_GRACE_PERIOD.toMillis();
     }
 
     /** For how long it is known that none came. */
-    Duration quiet() {
+    Duration quietPeriod() {
         return Duration.ofMillis(
                 clients.isEmpty()
                         ? watchedMs
@@ -93,14 +93,14 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
     CommandReport addTo(CommandReport report) {
         if (clients.isEmpty()) {
             return report.line(
-                    "no client has connected without TLS or a token in the last ", HumanDuration.of(quiet()));
+                    "no client has connected without TLS or a token in the last ", HumanDuration.format(quietPeriod()));
         }
         Table table = Table.withHeadings("CLIENT", "LAST SEEN", "PROBLEM", "REQUEST", "USER AGENT");
         for (InsecureRequestSummary client : clients) {
             table.row(
                     client.address(),
-                    HumanDuration.of(Duration.ofMillis(client.agoMs())) + " ago",
-                    client.lacks().stream().map(InsecureClients::words).collect(Collectors.joining(", "))
+                    HumanDuration.format(Duration.ofMillis(client.agoMs())) + " ago",
+                    client.lacks().stream().map(InsecureClients::describe).collect(Collectors.joining(", "))
                             + (client.token() == null ? "" : ", token " + client.token()),
                     Objects.requireNonNullElse(client.route(), "-"),
                     Objects.requireNonNullElse(client.program(), "-"));
@@ -112,8 +112,8 @@ record InsecureClients(List<InsecureRequestSummary> clients, long watchedMs) {
         return report;
     }
 
-    private static String words(SecurityGap lack) {
-        return switch (lack) {
+    private static String describe(SecurityGap securityGap) {
+        return switch (securityGap) {
             case TLS -> "no TLS";
             case CREDENTIALS -> "no valid token";
             case HANDSHAKE -> "a failed TLS handshake";

@@ -40,26 +40,26 @@ public final class LoginCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Login login = invocation.login();
-        WhoAmIResponse who = node == null
-                ? login.with(given(invocation))
-                : login.throughHostOf(NodeArgument.entry(invocation.context(), node));
-        CommandReport report = WhoAmICommand.report(invocation, who);
+        WhoAmIResponse identity = node == null
+                ? login.withToken(readToken(invocation))
+                : login.viaHost(NodeArgument.entry(invocation.context(), node));
+        CommandReport report = WhoAmICommand.report(invocation, identity);
         invocation.print(
-                who.isAnybody()
+                identity.isAnybody()
                         ? report.line("nothing was stored")
                         : report.line("the token is stored in ", login.file()));
         return ExitCode.OK;
     }
 
-    private static String given(Invocation invocation) throws IOException {
-        Optional<Path> file = invocation.givenOptions().givenTokenFile();
+    private static String readToken(Invocation invocation) throws IOException {
+        Optional<Path> file = invocation.globalOptions().explicitTokenFile();
         if (file.isPresent()) {
             return GlobalOptions.readToken(file.get());
         }
         String text;
         if (!invocation.output().console().inTerminal()) {
             text = new String(invocation.output().console().in().readNBytes(TOKEN_BYTES_MAX), StandardCharsets.UTF_8);
-        } else if (invocation.canAsk() && System.console() != null) {
+        } else if (invocation.canPrompt() && System.console() != null) {
             char[] typed = System.console()
                     .readPassword("Token for %s: ", invocation.context().name());
             text = typed == null ? "" : new String(typed);
@@ -69,6 +69,6 @@ public final class LoginCommand extends CtlCommand {
         if (text.isBlank()) {
             throw new CtlException(ExitCode.USAGE, "no token was given", "--token-file FILE, or --host NODE");
         }
-        return BearerToken.in(text, "your input");
+        return BearerToken.parse(text, "your input");
     }
 }

@@ -7,7 +7,7 @@ import io.raftkv.ctl.service.credentials.SecurityMode;
 import java.util.Optional;
 
 record MemberSecurity(String id, AgentClient agent, ConfigResponse config) {
-    SecurityMode protection() {
+    SecurityMode securityMode() {
         return SecurityMode.of(config);
     }
 

@@ -23,9 +23,12 @@ final class RestartPlan {
     private RestartPlan() {}
 
     /** @throws io.raftkv.ctl.base.output.CtlException if a setting could not be changed in one of the rounds */
-    static void requirePossible(
-            Invocation invocation, ClusterSecurity cluster, List<RolloutPhase> rounds, HostCredentials outfit) {
-        if (rounds.isEmpty()) {
+    static void requireEditable(
+            Invocation invocation,
+            ClusterSecurity cluster,
+            List<RolloutPhase> phases,
+            HostCredentials hostCredentials) {
+        if (phases.isEmpty()) {
             return;
         }
         for (MemberSecurity member : cluster.members()) {
@@ -36,19 +39,20 @@ final class RestartPlan {
                     member.config().file());
             Host host = invocation.hosts().host(NodeArgument.entry(invocation.context(), member.id()));
             String text = new RemoteFile(host, file.path()).text();
-            SecurityMode now = member.protection();
-            for (RolloutPhase round : rounds) {
-                List<ConfigEdit> edits = round.edits(member, now, outfit.certificatesOf(invocation, member.id()));
+            SecurityMode current = member.securityMode();
+            for (RolloutPhase rolloutPhase : phases) {
+                List<ConfigEdit> edits =
+                        rolloutPhase.edits(member, current, hostCredentials.certificatesOf(invocation, member.id()));
                 text = ConfigEdit.apply(member.id() + ": " + file.path(), text, edits);
-                now = round.after(now);
+                current = rolloutPhase.applyTo(current);
             }
         }
     }
 
     /** A line of a plan. */
-    static String step(ClusterSecurity cluster, String words) {
+    static String describeStep(ClusterSecurity cluster, String description) {
         return "restart " + String.join(", ", cluster.ids()) + (cluster.ids().size() > 1 ? " one at a time: " : ": ")
-                + words;
+                + description;
     }
 
     /** @return false after a dry run */
@@ -62,7 +66,7 @@ final class RestartPlan {
                 cluster.status(),
                 cluster.ids());
         List<String> consequences = new ArrayList<>(plan.consequences());
-        consequences.addAll(rolling.consequences(SecurityStageOperation.TRIAL));
+        consequences.addAll(rolling.consequences(SecurityStageOperation.OBSERVATION_PERIOD));
         if (!new Confirmation(invocation, change)
                 .permitsRolling(new Plan(plan.title(), plan.steps(), consequences), rolling)) {
             return false;
@@ -73,7 +77,7 @@ final class RestartPlan {
 
     /** Runs one round as a journaled operation, without printing the round's report. */
     static void carryOutRound(Invocation invocation, OperationKind kind, Procedure round) throws IOException {
-        OperationRunner operations = new OperationRunner(invocation);
-        operations.carryOut(kind, round, operations.store().freeId());
+        OperationRunner operationRunner = new OperationRunner(invocation);
+        operationRunner.execute(kind, round, operationRunner.store().newId());
     }
 }

@@ -19,17 +19,17 @@ import java.util.stream.Stream;
  */
 record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
     /** The keys that hold URLs of members. */
-    private static final List<String> URLS = List.of("server.advertise_http", "raft.join_addr");
+    private static final List<String> URL_KEYS = List.of("server.advertise_http", "raft.join_addr");
 
     /** Those that have something to do, in their order. */
-    static List<RolloutPhase> toClose(List<SecurityMode> nodes, boolean withTls) {
+    static List<RolloutPhase> toEnable(List<SecurityMode> nodes, boolean withTls) {
         return needed(
                 nodes,
                 Stream.of(SecurityStage.ABLE, SecurityStage.CHANGING, SecurityStage.CLOSED)
                         .map(stage -> new RolloutPhase(true, withTls, stage)));
     }
 
-    static List<RolloutPhase> toOpen(List<SecurityMode> nodes) {
+    static List<RolloutPhase> toDisable(List<SecurityMode> nodes) {
         return needed(
                 nodes,
                 Stream.of(SecurityStage.CHANGING, SecurityStage.ABLE, SecurityStage.OPEN)
@@ -38,25 +38,26 @@ record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
 
     /** A single node calls no members, so it leaves out the stage that is there for them. */
     private static List<RolloutPhase> needed(List<SecurityMode> nodes, Stream<RolloutPhase> all) {
-        List<RolloutPhase> rounds = new ArrayList<>();
-        List<SecurityMode> now = nodes;
-        for (RolloutPhase round : all.filter(each -> nodes.size() > 1 || each.stage != SecurityStage.ABLE)
+        List<RolloutPhase> phases = new ArrayList<>();
+        List<SecurityMode> current = nodes;
+        for (RolloutPhase rolloutPhase : all.filter(each -> nodes.size() > 1 || each.stage != SecurityStage.ABLE)
                 .toList()) {
-            List<SecurityMode> next = now.stream().map(round::after).toList();
-            if (!next.equals(now)) {
-                rounds.add(round);
+            List<SecurityMode> next =
+                    current.stream().map(rolloutPhase::applyTo).toList();
+            if (!next.equals(current)) {
+                phases.add(rolloutPhase);
             }
-            now = next;
+            current = next;
         }
-        return rounds;
+        return phases;
     }
 
-    SecurityMode after(SecurityMode now) {
-        return closing ? now.closedTo(stage, withTls) : now.openedTo(stage);
+    SecurityMode applyTo(SecurityMode current) {
+        return closing ? current.tightenedTo(stage, withTls) : current.relaxedTo(stage);
     }
 
     /** What a node does afterwards that it did not do before. */
-    String words() {
+    String description() {
         return switch (stage) {
             case OPEN -> "switch TLS and tokens off";
             case ABLE ->
@@ -72,19 +73,20 @@ record RolloutPhase(boolean closing, boolean withTls, SecurityStage stage) {
     }
 
     /**
-     * @param now of the member, perhaps after rounds that are still to come
+     * @param current of the member, perhaps after rounds that are still to come
      * @throws CtlException if one of the settings does not come from the member's file
      */
-    List<ConfigEdit> edits(MemberSecurity member, SecurityMode now, NodeTlsSettings files) {
-        SecurityMode next = after(now);
-        List<ConfigEdit> edits = new ArrayList<>(now.editsTo(next, files));
-        if (!now.scheme().equals(next.scheme())) {
-            for (String key : URLS) {
+    List<ConfigEdit> edits(MemberSecurity member, SecurityMode current, NodeTlsSettings files) {
+        SecurityMode next = applyTo(current);
+        List<ConfigEdit> edits = new ArrayList<>(current.editsTo(next, files));
+        if (!current.scheme().equals(next.scheme())) {
+            for (String key : URL_KEYS) {
                 member.setting(key)
                         .filter(setting -> !setting.source().equals("default"))
                         .map(ReportedSetting::value)
                         .ifPresent(urls -> {
-                            String changed = urls.replaceAll("(?i)\\b" + now.scheme() + "://", next.scheme() + "://");
+                            String changed =
+                                    urls.replaceAll("(?i)\\b" + current.scheme() + "://", next.scheme() + "://");
                             if (!changed.equals(urls)) {
                                 edits.add(new ConfigEdit(key, changed));
                             }

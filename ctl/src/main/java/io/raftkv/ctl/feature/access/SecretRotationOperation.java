@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public final class SecretRotationOperation extends FileRollout<SecretRotationOperation.Parameters> {
     static final String KEY = "auth.jwt_secret";
     /** A second secret without a number could otherwise be a new one that somebody has put there by hand. */
-    static final String SECOND_IS_OLD =
+    static final String OLD_SECRET_MARKER =
             "# " + SECOND_SECRET + " is the old secret, until: raftkvctl access rotate --finish\n";
 
     private final Invocation invocation;
@@ -53,11 +53,11 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
     }
 
     /** Returns when all nodes are past that turn. */
-    void carryOut(ClusterSecurity cluster, SecretRotationPhase turn, int number) throws IOException {
-        List<String> behind = cluster.ids().stream()
-                .filter(node -> !turn.isMadeIn(fileOf(node).text(), number))
+    void execute(ClusterSecurity cluster, SecretRotationPhase secretRotationPhase, int number) throws IOException {
+        List<String> pending = cluster.ids().stream()
+                .filter(node -> !secretRotationPhase.isAppliedIn(fileOf(node).text(), number))
                 .toList();
-        List<NodeFile> files = behind.stream()
+        List<NodeFile> files = pending.stream()
                 .map(node -> NodeFile.of(node, fileOf(node).file()))
                 .toList();
         RollingUpdate rolling = RollingUpdate.plan(
@@ -66,16 +66,18 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
                 invocation.client(),
                 invocation::hasToken,
                 cluster.status(),
-                behind);
+                pending);
         RestartPlan.carryOutRound(
-                invocation, this, procedure(new Parameters(turn, number, cluster.ids(), rolling, files)));
+                invocation,
+                this,
+                procedure(new Parameters(secretRotationPhase, number, cluster.ids(), rolling, files)));
     }
 
     @Override
     protected String title(Parameters parameters) {
         RollingUpdate rolling = parameters.rolling();
         return "Rotate the JWT secret of " + rolling.cluster() + ": "
-                + parameters.turn().words();
+                + parameters.turn().description();
     }
 
     @Override
@@ -85,8 +87,8 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
     /** No copy of a secret is left lying around. */
     @Override
-    public void tidy(Operation ended) {
-        new SecretFileEdits(ended.parameters(Parameters.class)).forgetBefore();
+    public void cleanUp(Operation ended) {
+        new SecretFileEdits(ended.parameters(Parameters.class)).deleteOriginals();
     }
 
     @Override
@@ -94,12 +96,12 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         RollingUpdate rolling = parameters.rolling();
         CommandReport report = CommandReport.of(
                         "SecretRound",
-                        new Done(rolling.cluster(), parameters.turn().words(), rolling.ids()))
+                        new Done(rolling.cluster(), parameters.turn().description(), rolling.ids()))
                 .line(
                         "all nodes of ",
                         rolling.cluster(),
                         " now ",
-                        parameters.turn().words())
+                        parameters.turn().description())
                 .names(rolling.ids());
         return switch (parameters.turn()) {
             case ACCEPT -> report.line("continue with: raftkvctl access rotate");
@@ -110,7 +112,7 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
 
     private final class SecretFileEdits extends NodeFileEdit {
         private final Parameters parameters;
-        private String fresh;
+        private String newSecret;
 
         SecretFileEdits(Parameters parameters) {
             super(invocation.hosts(), id -> NodeArgument.entry(invocation.context(), id), parameters.files());
@@ -118,55 +120,55 @@ public final class SecretRotationOperation extends FileRollout<SecretRotationOpe
         }
 
         @Override
-        public String words(RollingUpdateTarget node) {
-            return parameters.turn().words();
+        public String describe(RollingUpdateTarget node) {
+            return parameters.turn().description();
         }
 
         @Override
-        public Duration trial() {
-            return SecurityStageOperation.TRIAL;
+        public Duration observationPeriod() {
+            return SecurityStageOperation.OBSERVATION_PERIOD;
         }
 
         @Override
-        protected String changed(NodeFile file, String text) {
-            if (parameters.turn().isMadeIn(text, parameters.number())) {
+        protected String rewrite(NodeFile file, String text) {
+            if (parameters.turn().isAppliedIn(text, parameters.number())) {
                 return text;
             }
             return switch (parameters.turn()) {
-                case ACCEPT -> ServiceEnvFile.with(text, SECOND_SECRET, Optional.of(fresh()));
+                case ACCEPT -> ServiceEnvFile.with(text, SECOND_SECRET, Optional.of(newSecret()));
                 case USE ->
                     ServiceEnvFile.with(
-                                    ServiceEnvFile.with(text, SECRET, Optional.of(fresh())),
+                                    ServiceEnvFile.with(text, SECRET, Optional.of(newSecret())),
                                     SECOND_SECRET,
                                     ServiceEnvFile.valueIn(text, SECRET))
-                            + SECOND_IS_OLD;
+                            + OLD_SECRET_MARKER;
                 case FORGET ->
-                    ServiceEnvFile.with(text, SECOND_SECRET, Optional.empty()).replace(SECOND_IS_OLD, "");
+                    ServiceEnvFile.with(text, SECOND_SECRET, Optional.empty()).replace(OLD_SECRET_MARKER, "");
             };
         }
 
         /** The new secret, from whichever host has it. */
-        private String fresh() {
-            if (fresh == null) {
-                fresh = parameters.members().stream()
+        private String newSecret() {
+            if (newSecret == null) {
+                newSecret = parameters.members().stream()
                         .map(node -> fileOf(node).text())
                         .flatMap(text -> Stream.of(SECRET, SECOND_SECRET)
                                 .flatMap(name -> ServiceEnvFile.valueIn(text, name).stream()))
                         .filter(secret -> JwtSecret.number(secret) == parameters.number())
                         .findFirst()
-                        .orElseGet(this::made);
+                        .orElseGet(this::generateSecret);
             }
-            return fresh;
+            return newSecret;
         }
 
-        private String made() {
+        private String generateSecret() {
             if (parameters.turn() != SecretRotationPhase.ACCEPT) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the new secret is no longer on any host: raftkv.env was modified outside this operation",
                         "raftkvctl op abort ID, then raftkvctl access rotate");
             }
-            return JwtSecret.random(parameters.number());
+            return JwtSecret.generate(parameters.number());
         }
     }
 }

@@ -13,18 +13,18 @@ enum SecretRotationPhase {
     USE("use the new secret, and still accept the old one"),
     FORGET("refuse the old secret");
 
-    private final String words;
+    private final String description;
 
-    SecretRotationPhase(String words) {
-        this.words = words;
+    SecretRotationPhase(String description) {
+        this.description = description;
     }
 
-    String words() {
-        return words;
+    String description() {
+        return description;
     }
 
     /** Whether a file is past this, on the way to the secret with that number. */
-    boolean isMadeIn(String text, int number) {
+    boolean isAppliedIn(String text, int number) {
         boolean used = has(text, SECRET, number);
         return switch (this) {
             case ACCEPT -> used || has(text, SECOND_SECRET, number);

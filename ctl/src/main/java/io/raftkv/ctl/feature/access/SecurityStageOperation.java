@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /** One {@link RolloutPhase} of {@code access close} or {@code access open} as an operation: one node after another, while all serve. */
 public final class SecurityStageOperation extends FileRollout<SecurityStageOperation.Parameters> {
     /** A node that the others do not understand is noticed at once, and there are up to three rounds. */
-    static final Duration TRIAL = Duration.ofSeconds(3);
+    static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
 
     private final Invocation invocation;
 
@@ -56,15 +56,19 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
     private record Done(String cluster, boolean closing, SecurityStage stage, List<String> nodes) {}
 
     /** Returns when all nodes that were not there yet have moved. */
-    void carryOut(ClusterSecurity cluster, RolloutPhase round, HostCredentials outfit) throws IOException {
+    void execute(ClusterSecurity cluster, RolloutPhase rolloutPhase, HostCredentials hostCredentials)
+            throws IOException {
         awaitUrls(cluster);
         Map<String, NodeTransition> moves = new TreeMap<>();
         List<NodeFile> files = new ArrayList<>();
         for (MemberSecurity member : cluster.members()) {
-            SecurityMode now = member.protection();
-            if (!round.after(now).equals(now)) {
-                NodeTlsSettings certificates = outfit.certificatesOf(invocation, member.id());
-                moves.put(member.id(), new NodeTransition(round.edits(member, now, certificates), round.after(now)));
+            SecurityMode current = member.securityMode();
+            if (!rolloutPhase.applyTo(current).equals(current)) {
+                NodeTlsSettings nodeTlsSettings = hostCredentials.certificatesOf(invocation, member.id());
+                moves.put(
+                        member.id(),
+                        new NodeTransition(
+                                rolloutPhase.edits(member, current, nodeTlsSettings), rolloutPhase.applyTo(current)));
                 files.add(NodeFile.ofConfiguration(
                         invocation.hosts(),
                         id -> NodeArgument.entry(invocation.context(), id),
@@ -79,37 +83,39 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
                 invocation::hasToken,
                 cluster.status(),
                 List.copyOf(moves.keySet()));
-        RestartPlan.carryOutRound(invocation, this, procedure(new Parameters(round, outfit, rolling, files, moves)));
+        RestartPlan.carryOutRound(
+                invocation, this, procedure(new Parameters(rolloutPhase, hostCredentials, rolling, files, moves)));
     }
 
     /** The next stage may no longer take the scheme that a member had before the last round. */
     private void awaitUrls(ClusterSecurity cluster) {
-        Timeouts patience = invocation.cluster().patience();
-        patience.until(
-                patience.progress(),
+        Timeouts timeouts = invocation.cluster().timeouts();
+        timeouts.awaitCondition(
+                timeouts.progress(),
                 () -> cluster.members().stream()
-                        .flatMap(asked -> outdated(cluster, asked))
+                        .flatMap(queried -> outdated(cluster, queried))
                         .findFirst(),
                 words -> {},
                 words -> new CtlException(ExitCode.TIMEOUT, words, "raftkvctl doctor; then run this command again"));
     }
 
-    private static Stream<UnmetCondition> outdated(ClusterSecurity cluster, MemberSecurity asked) {
-        return asked.agent().nodes().nodes().stream()
+    private static Stream<UnmetCondition> outdated(ClusterSecurity cluster, MemberSecurity queried) {
+        return queried.agent().nodes().nodes().stream()
                 .filter(listed -> listed.http() != null)
                 .flatMap(listed -> cluster.members().stream()
                         .filter(member -> member.id().equals(listed.id()))
                         .flatMap(member -> member.config().value("server.advertise_http").stream())
-                        .filter(own -> own.startsWith("https:") != listed.http().startsWith("https:"))
-                        .map(own -> new UnmetCondition(asked.id() + " still connects to " + listed.id() + " at "
-                                + listed.http() + " instead of " + own)));
+                        .filter(advertised ->
+                                advertised.startsWith("https:") != listed.http().startsWith("https:"))
+                        .map(advertised -> new UnmetCondition(queried.id() + " still connects to " + listed.id()
+                                + " at " + listed.http() + " instead of " + advertised)));
     }
 
     @Override
     protected String title(Parameters parameters) {
         RollingUpdate rolling = parameters.rolling();
         return (parameters.round().closing() ? "Secure " : "Disable TLS and authentication on ") + rolling.cluster()
-                + ": " + parameters.round().words();
+                + ": " + parameters.round().description();
     }
 
     @Override
@@ -127,19 +133,20 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
 
     @Override
     protected CommandReport result(Parameters parameters) {
-        RolloutPhase round = parameters.round();
+        RolloutPhase rolloutPhase = parameters.round();
         RollingUpdate rolling = parameters.rolling();
         CommandReport report = CommandReport.of(
-                        "AccessRound", new Done(rolling.cluster(), round.closing(), round.stage(), rolling.ids()))
-                .line("all nodes of ", rolling.cluster(), " now ", round.words())
+                        "AccessRound",
+                        new Done(rolling.cluster(), rolloutPhase.closing(), rolloutPhase.stage(), rolling.ids()))
+                .line("all nodes of ", rolling.cluster(), " now ", rolloutPhase.description())
                 .names(rolling.ids());
-        if (round.stage() == SecurityStage.CLOSED || round.stage() == SecurityStage.OPEN) {
+        if (rolloutPhase.stage() == SecurityStage.CLOSED || rolloutPhase.stage() == SecurityStage.OPEN) {
             return report;
         }
         return report.line(
                 "continue with: raftkvctl access ",
-                round.closing() ? "enable" : "disable",
-                round.withTls() ? "" : " --plain");
+                rolloutPhase.closing() ? "enable" : "disable",
+                rolloutPhase.withTls() ? "" : " --plain");
     }
 
     private final class ConfigFileEdits extends NodeFileEdit {
@@ -151,17 +158,17 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         }
 
         @Override
-        public String words(RollingUpdateTarget node) {
-            return parameters.round().words();
+        public String describe(RollingUpdateTarget node) {
+            return parameters.round().description();
         }
 
         @Override
-        public Duration trial() {
-            return TRIAL;
+        public Duration observationPeriod() {
+            return OBSERVATION_PERIOD;
         }
 
         @Override
-        protected String changed(NodeFile file, String text) {
+        protected String rewrite(NodeFile file, String text) {
             return ConfigEdit.apply(
                     file.node() + ": " + file.path(),
                     text,
@@ -169,7 +176,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         }
 
         @Override
-        public void require(String node) {
+        public void verify(String node) {
             NodeEntry entry = NodeArgument.entry(invocation.context(), node);
             if (!SecurityMode.of(invocation.client().at(entry.http()).config())
                     .equals(parameters.moves().get(node).to())) {
@@ -199,8 +206,8 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         }
 
         @Override
-        public boolean isProven() {
-            return passed || nodes.stream().anyMatch(edit::isMade);
+        public boolean isComplete() {
+            return passed || nodes.stream().anyMatch(edit::isApplied);
         }
 
         @Override
@@ -209,7 +216,7 @@ public final class SecurityStageOperation extends FileRollout<SecurityStageOpera
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             passed = true;
         }
     }

@@ -50,13 +50,13 @@ import picocli.CommandLine.Parameters;
         })
 public final class TokenCommand extends GroupCommand {
     /** For people: {@code write billing/, read shared/}. */
-    static String words(List<Grant> grants) {
-        return grants.stream().map(Grant::words).collect(Collectors.joining(", "));
+    static String describeGrants(List<Grant> grants) {
+        return grants.stream().map(Grant::describe).collect(Collectors.joining(", "));
     }
 
     /** A secret given in its place would be sent and written down as a name. */
-    private static String checked(String name) {
-        if (TokenSecret.isWhole(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
+    private static String requireNotSecret(String name) {
+        if (TokenSecret.hasValidChecksum(name) || name.matches("eyJ[^.]*\\.[^.]+\\..*")) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "this is a token's secret; specify the token's name instead",
@@ -86,37 +86,38 @@ public final class TokenCommand extends GroupCommand {
 
         /**
          * @param summary what is true afterwards
-         * @param endsAnother whether a secret ends by it at once
+         * @param invalidatesOldSecret whether a secret ends by it at once
          * @param request for the hash of the secret
          */
         ExitCode issue(
                 Invocation invocation,
                 String name,
-                Long end,
+                Long expiryMillis,
                 Plan plan,
                 String summary,
-                boolean endsAnother,
+                boolean invalidatesOldSecret,
                 Function<String, TokenChangeResponse> request)
                 throws IOException {
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
             String secret = TokenSecret.random();
-            TokenPropagation spread;
+            TokenPropagation tokenPropagation;
             try (StagedSecretFile file = out == null ? null : StagedSecretFile.prepare(out, secret)) {
-                spread = TokenPropagation.of(
+                tokenPropagation = TokenPropagation.applyAndAwait(
                         invocation.context(), invocation.client(), () -> request.apply(TokenSecret.hash(secret)));
                 if (file != null) {
-                    file.putInPlace();
+                    file.commit();
                 }
             }
-            invocation.done(summary + "; " + spread.words());
+            invocation.success(summary + "; " + tokenPropagation.description());
             String shown = out == null ? secret : null;
-            CommandReport report =
-                    CommandReport.of("Token", new Issued(name, shown, out, end, spread.inForce(), spread.behind()));
+            CommandReport report = CommandReport.of(
+                    "Token",
+                    new Issued(name, shown, out, expiryMillis, tokenPropagation.inForce(), tokenPropagation.behind()));
             invocation.print(
                     (out == null ? report.line(secret) : report.line("the secret was written to ", out)).name(name));
-            return spread.conclude(invocation.output(), endsAnother);
+            return tokenPropagation.warnAboutLaggingNodes(invocation.output(), invalidatesOldSecret);
         }
     }
 
@@ -159,30 +160,30 @@ public final class TokenCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            checked(name);
+            requireNotSecret(name);
             List<Grant> grants = grants();
             readable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
             writable.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
-            Long end = secret.lifetime.endMillis();
+            Long expiryMillis = secret.lifetime.expiryMillis();
             if (secret.out != null && Files.exists(secret.out)) {
                 throw new CtlException(ExitCode.REFUSED, secret.out + " already exists", "specify another file");
             }
-            String rights = words(grants) + ", " + TokenExpiryOption.until(end);
+            String permissions = describeGrants(grants) + ", " + TokenExpiryOption.describeValidity(expiryMillis);
             Plan plan = new Plan(
                     "Create the token " + name + " in " + invocation.context().name(),
-                    List.of("grant " + rights),
+                    List.of("grant " + permissions),
                     List.of());
-            String summary = "token " + name + ": " + rights;
+            String summary = "token " + name + ": " + permissions;
             Function<String, TokenChangeResponse> request =
-                    hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, end));
-            return secret.issue(invocation, name, end, plan, summary, false, request);
+                    hash -> invocation.client().createToken(new CreateTokenRequest(name, hash, grants, expiryMillis));
+            return secret.issue(invocation, name, expiryMillis, plan, summary, false, request);
         }
 
         private List<Grant> grants() {
             List<Grant> grants = new ArrayList<>();
             roles.forEach(role -> grants.add(Grant.of(role(role))));
-            writable.forEach(prefix -> grants.add(below(Role.WRITE, prefix)));
-            readable.forEach(prefix -> grants.add(below(Role.READ, prefix)));
+            writable.forEach(prefix -> grants.add(prefixGrant(Role.WRITE, prefix)));
+            readable.forEach(prefix -> grants.add(prefixGrant(Role.READ, prefix)));
             if (grants.isEmpty()) {
                 throw new CtlException(
                         ExitCode.USAGE,
@@ -204,7 +205,7 @@ public final class TokenCommand extends GroupCommand {
         }
 
         /** An empty prefix is most often a variable that is not set, and would give away all keys. */
-        private static Grant below(Role role, String prefix) {
+        private static Grant prefixGrant(Role role, String prefix) {
             String option = "--" + role.label();
             if (prefix.isBlank() || prefix.equals("*")) {
                 throw new CtlException(
@@ -250,20 +251,21 @@ public final class TokenCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            checked(name);
-            Long end = secret.lifetime.endMillis();
+            requireNotSecret(name);
+            Long expiryMillis = secret.lifetime.expiryMillis();
             Duration overlap = OptionValues.parse("--overlap", () -> HumanDuration.parse(overlapText));
             String before = "the previous secret expires "
-                    + (overlap.isZero() ? "immediately" : "within " + HumanDuration.of(overlap));
+                    + (overlap.isZero() ? "immediately" : "within " + HumanDuration.format(overlap));
             Plan plan = new Plan(
                     "Rotate the token " + name + " in " + invocation.context().name(),
-                    List.of("issue a new secret, valid " + TokenExpiryOption.until(end)),
+                    List.of("issue a new secret, valid " + TokenExpiryOption.describeValidity(expiryMillis)),
                     List.of(before + "; any older secret expires immediately"));
-            String summary =
-                    "token " + name + " has a new secret, valid " + TokenExpiryOption.until(end) + "; " + before;
-            Function<String, TokenChangeResponse> request = hash ->
-                    invocation.client().rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), end));
-            return secret.issue(invocation, name, end, plan, summary, overlap.isZero(), request);
+            String summary = "token " + name + " has a new secret, valid "
+                    + TokenExpiryOption.describeValidity(expiryMillis) + "; " + before;
+            Function<String, TokenChangeResponse> request = hash -> invocation
+                    .client()
+                    .rotateToken(new RotateTokenRequest(name, hash, overlap.toMillis(), expiryMillis));
+            return secret.issue(invocation, name, expiryMillis, plan, summary, overlap.isZero(), request);
         }
     }
 
@@ -290,26 +292,28 @@ public final class TokenCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            String what = (jwt ? "every JWT for " : "the token ") + checked(name);
+            String target = (jwt ? "every JWT for " : "the token ") + requireNotSecret(name);
             List<String> consequences = new ArrayList<>(List.of("clients that use it are rejected from now on"));
             if (invocation.client().whoAmI().name().equals(name)) {
                 consequences.add("this may be your own token; to regain access: raftkvctl login --host NODE");
             }
             Plan plan = new Plan(
-                    "Revoke " + what + " in " + invocation.context().name(),
+                    "Revoke " + target + " in " + invocation.context().name(),
                     List.of("revoke it on all nodes"),
                     consequences);
-            if (!new Confirmation(invocation, change).permits(plan)) {
+            if (!new Confirmation(invocation, change).confirm(plan)) {
                 return ExitCode.OK;
             }
-            TokenPropagation spread = TokenPropagation.of(
+            TokenPropagation tokenPropagation = TokenPropagation.applyAndAwait(
                     invocation.context(),
                     invocation.client(),
                     () -> invocation.client().revokeToken(name, jwt));
-            invocation.print(CommandReport.of("TokenRevoked", new Revoked(name, jwt, spread.inForce(), spread.behind()))
-                    .line(what, " is revoked; ", spread.words())
+            invocation.print(CommandReport.of(
+                            "TokenRevoked",
+                            new Revoked(name, jwt, tokenPropagation.inForce(), tokenPropagation.behind()))
+                    .line(target, " is revoked; ", tokenPropagation.description())
                     .name(name));
-            return spread.conclude(invocation.output(), true);
+            return tokenPropagation.warnAboutLaggingNodes(invocation.output(), true);
         }
     }
 }

@@ -25,19 +25,19 @@ final class TokenExpiryOption {
     private String text = "1y";
 
     /** @return {@code null} for never */
-    Long endMillis() {
+    Long expiryMillis() {
         String word = text.strip().toLowerCase(Locale.ROOT);
         if (word.equals("never")) {
             return null;
         }
         try {
             Matcher years = YEARS.matcher(word);
-            Duration life =
+            Duration ttl =
                     years.matches() ? Duration.ofDays(365 * Long.parseLong(years.group(1))) : HumanDuration.parse(text);
-            if (life.toSeconds() >= 1 && life.compareTo(MAX) <= 0) {
-                return Instant.now().plus(life).toEpochMilli();
+            if (ttl.toSeconds() >= 1 && ttl.compareTo(MAX) <= 0) {
+                return Instant.now().plus(ttl).toEpochMilli();
             }
-        } catch (IllegalArgumentException refusedBelow) {
+        } catch (IllegalArgumentException ignored) {
             // Its message does not know years and never.
         }
         throw new CtlException(
@@ -47,7 +47,7 @@ final class TokenExpiryOption {
     }
 
     /** The day, and the time too where it is near. @param millis {@code null} for never */
-    static String shown(Long millis) {
+    static String formatExpiry(Long millis) {
         if (millis == null) {
             return "never";
         }
@@ -58,7 +58,7 @@ final class TokenExpiryOption {
     }
 
     /** {@code until 2027-12-22}, or {@code for ever}. */
-    static String until(Long millis) {
-        return millis == null ? "with no expiration" : "until " + shown(millis);
+    static String describeValidity(Long millis) {
+        return millis == null ? "with no expiration" : "until " + formatExpiry(millis);
     }
 }

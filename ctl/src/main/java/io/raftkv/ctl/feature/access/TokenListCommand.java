@@ -32,43 +32,43 @@ import picocli.CommandLine.Command;
         },
         footer = {"raftkvctl token list"})
 final class TokenListCommand extends CtlCommand {
-    private static final Duration SOON = Duration.ofDays(14);
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     /** @param usesKnownSinceMs a token without a last use was not used since then */
     private record Tokens(List<StoredToken> tokens, List<JwtRevocation> revokedJwts, long usesKnownSinceMs) {}
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        List<TokensResponse> answers =
+        List<TokensResponse> responses =
                 new ArrayList<>(List.of(invocation.client().tokens(false)));
         Map<String, Optional<AgentClient>> nodes = TokenPropagation.nodes(invocation.context(), invocation.client());
-        Parallel.each(nodes.keySet(), id -> nodes.get(id).flatMap(node -> answer(invocation, id, node)))
-                .forEach(answer -> answer.ifPresent(answers::add));
-        Tokens all = merged(answers);
+        Parallel.map(nodes.keySet(), id -> nodes.get(id).flatMap(node -> response(invocation, id, node)))
+                .forEach(response -> response.ifPresent(responses::add));
+        Tokens all = merge(responses);
         Table table = Table.withHeadings("NAME", "PERMISSIONS", "EXPIRES", "LAST USED", "CREATED BY");
         for (StoredToken token : all.tokens()) {
             table.row(
                     token.name(),
-                    TokenCommand.words(token.grants()),
-                    end(token),
+                    TokenCommand.describeGrants(token.grants()),
+                    expiryCell(token),
                     token.lastUsedMs() == null
-                            ? unused(token, all.usesKnownSinceMs())
-                            : TokenExpiryOption.shown(token.lastUsedMs()),
+                            ? describeUnused(token, all.usesKnownSinceMs())
+                            : TokenExpiryOption.formatExpiry(token.lastUsedMs()),
                     token.createdBy());
         }
         CommandReport report = CommandReport.of("TokenList", all).table(table, "there are no tokens");
         all.revokedJwts()
-                .forEach(denial -> report.line(
+                .forEach(jwtRevocation -> report.line(
                         "JWTs for ",
-                        denial.name(),
+                        jwtRevocation.name(),
                         " are revoked, unless issued after ",
-                        TokenExpiryOption.shown(denial.beforeMs())));
+                        TokenExpiryOption.formatExpiry(jwtRevocation.beforeMs())));
         invocation.print(
                 report.names(all.tokens().stream().map(StoredToken::name).toList()));
         return ExitCode.OK;
     }
 
-    private static Optional<TokensResponse> answer(Invocation invocation, String id, AgentClient node) {
+    private static Optional<TokensResponse> response(Invocation invocation, String id, AgentClient node) {
         try {
             return Optional.of(node.tokens(false));
         } catch (CtlException e) {
@@ -78,35 +78,36 @@ final class TokenListCommand extends CtlCommand {
     }
 
     /** The tokens of the node that is furthest ahead, with the last use on any node. */
-    private static Tokens merged(List<TokensResponse> answers) {
+    private static Tokens merge(List<TokensResponse> responses) {
         Map<String, Long> lastUsed = new HashMap<>();
-        answers.stream()
-                .flatMap(answer -> answer.tokens().stream())
+        responses.stream()
+                .flatMap(response -> response.tokens().stream())
                 .filter(token -> token.lastUsedMs() != null)
                 .forEach(token -> lastUsed.merge(token.name(), token.lastUsedMs(), Math::max));
-        TokensResponse newest = answers.stream()
+        TokensResponse newest = responses.stream()
                 .max(Comparator.comparingLong(TokensResponse::revision))
                 .orElseThrow();
         return new Tokens(
                 newest.tokens().stream()
-                        .map(token -> token.shown(false, lastUsed.get(token.name())))
+                        .map(token -> token.forResponse(false, lastUsed.get(token.name())))
                         .toList(),
                 newest.denied(),
-                answers.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
+                responses.stream().mapToLong(TokensResponse::sinceMs).max().orElseThrow());
     }
 
-    private static String unused(StoredToken token, long knownSinceMillis) {
+    private static String describeUnused(StoredToken token, long knownSinceMillis) {
         return token.createdMs() >= knownSinceMillis
                 ? "never"
-                : "not since " + TokenExpiryOption.shown(knownSinceMillis);
+                : "not since " + TokenExpiryOption.formatExpiry(knownSinceMillis);
     }
 
-    private static Cell end(StoredToken token) {
-        long left = token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
-        String shown = TokenExpiryOption.shown(token.expiresMs());
-        if (left <= 0) {
+    private static Cell expiryCell(StoredToken token) {
+        long remainingMillis =
+                token.expiresMs() == null ? Long.MAX_VALUE : token.expiresMs() - System.currentTimeMillis();
+        String shown = TokenExpiryOption.formatExpiry(token.expiresMs());
+        if (remainingMillis <= 0) {
             return Cell.of("expired " + shown, TextStyle.BAD);
         }
-        return left < SOON.toMillis() ? Cell.of(shown, TextStyle.WARNING) : Cell.of(shown);
+        return remainingMillis < EXPIRY_WARNING.toMillis() ? Cell.of(shown, TextStyle.WARNING) : Cell.of(shown);
     }
 }

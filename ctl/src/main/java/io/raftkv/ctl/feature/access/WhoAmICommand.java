@@ -22,22 +22,22 @@ public final class WhoAmICommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    static CommandReport report(Invocation invocation, WhoAmIResponse who) {
+    static CommandReport report(Invocation invocation, WhoAmIResponse identity) {
         String cluster = invocation.context().name();
-        CommandReport report = CommandReport.of("WhoAmI", who).name(who.name());
-        if (who.isAnybody()) {
+        CommandReport report = CommandReport.of("WhoAmI", identity).name(identity.name());
+        if (identity.isAnybody()) {
             return report.line(cluster, " is unsecured: no token is required, and every client has full access");
         }
         report.line(
                 "you are ",
-                who.name(),
+                identity.name(),
                 " in ",
                 cluster,
                 ": ",
-                TokenCommand.words(who.grants()),
+                TokenCommand.describeGrants(identity.grants()),
                 ", ",
-                TokenExpiryOption.until(who.expiresMs()));
-        return who.superseded()
+                TokenExpiryOption.describeValidity(identity.expiresMs()));
+        return identity.superseded()
                 ? report.line("your token was rotated, and the secret that you are using expires soon")
                 : report;
     }

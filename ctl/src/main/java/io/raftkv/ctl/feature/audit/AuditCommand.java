@@ -50,13 +50,13 @@ public final class AuditCommand extends GroupCommand {
             footer = {"raftkvctl audit list --since 24h", "raftkvctl audit list --node node1 --limit 50 -o json"})
     static final class AuditListCommand extends CtlCommand {
         private static final int LIMIT_MAX = 100_000;
-        private static final String WEEK = "7d";
+        private static final String DEFAULT_SINCE = "7d";
 
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
-                defaultValue = WEEK,
-                description = "Show events since this time: " + TimeRange.FORMS + " (default: 7d).")
+                defaultValue = DEFAULT_SINCE,
+                description = "Show events since this time: " + TimeRange.FORMATS_HELP + " (default: 7d).")
         private String since;
 
         @Option(names = "--until", paramLabel = "TIME", description = "Show only events before this time.")
@@ -94,42 +94,44 @@ public final class AuditCommand extends GroupCommand {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw new CtlException(ExitCode.USAGE, "--limit must be between 1 and " + LIMIT_MAX);
             }
-            TimeRange stretch = stretch();
+            TimeRange timeRange = timeRange();
             List<AuditRow> local = where != null && where.cluster || nodes != null
                     ? List.of()
                     : AuditRow.ofCommands(
-                                    UserAuditLog.of(invocation.environment()).since(stretch.since()))
+                                    UserAuditLog.of(invocation.environment()).since(timeRange.since()))
                             .stream()
-                            .filter(row -> stretch.contains(Instant.parse(row.time())))
+                            .filter(row -> timeRange.contains(Instant.parse(row.time())))
                             .toList();
             List<String> missing = new ArrayList<>();
-            List<AuditRow> agents =
-                    where != null && where.local ? List.of() : AuditRow.ofAgents(agents(invocation, stretch, missing));
-            List<AuditRow> all = AuditRow.merged(local, agents);
+            List<AuditRow> agents = where != null && where.local
+                    ? List.of()
+                    : AuditRow.ofAgents(agents(invocation, timeRange, missing));
+            List<AuditRow> all = AuditRow.merge(local, agents);
             List<AuditRow> rows = all.subList(0, Math.min(limit, all.size()));
             invocation.print(CommandReport.of("AuditList", new AuditListResult(rows, all.size() > limit, missing))
                     .table(table(rows)));
             if (all.size() > limit) {
-                invocation.say("there are older events; to see more: --limit " + 2 * limit);
+                invocation.info("there are older events; to see more: --limit " + 2 * limit);
             }
             return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
         }
 
         /** Without --until it has no end, so that nothing is lost of a node whose clock is ahead. */
-        private TimeRange stretch() {
+        private TimeRange timeRange() {
             Instant now = Instant.now();
             ZoneId zone = ZoneId.systemDefault();
             return until == null
                     ? new TimeRange(TimeRange.start(since, now, zone), Instant.MAX)
-                    : TimeRange.parse(isGiven("--since") ? since : null, until, HumanDuration.parse(WEEK), now, zone);
+                    : TimeRange.parse(
+                            isGiven("--since") ? since : null, until, HumanDuration.parse(DEFAULT_SINCE), now, zone);
         }
 
-        private List<AuditEntry> agents(Invocation invocation, TimeRange stretch, List<String> missing) {
-            ClusterStatus status = invocation.survey().take();
+        private List<AuditEntry> agents(Invocation invocation, TimeRange timeRange, List<String> missing) {
+            ClusterStatus status = invocation.survey().collect();
             if (nodes != null) {
                 nodes.forEach(status::require);
             }
-            Instant end = until == null ? null : stretch.until();
+            Instant end = until == null ? null : timeRange.until();
             List<AuditEntry> entries = new ArrayList<>();
             for (NodeStatus node : status.nodes()) {
                 if (nodes != null && !nodes.contains(node.id())) {
@@ -137,7 +139,7 @@ public final class AuditCommand extends GroupCommand {
                 }
                 try {
                     entries.addAll(NodeAuditLogReader.read(
-                            invocation::agentOf, invocation.timeout(), status, node, stretch.since(), end, limit));
+                            invocation::agentOf, invocation.timeout(), status, node, timeRange.since(), end, limit));
                 } catch (CtlException e) {
                     if (e.exitCode() == ExitCode.ACCESS_DENIED) {
                         throw e;
@@ -167,7 +169,7 @@ public final class AuditCommand extends GroupCommand {
                 String result =
                         row.suppressed() == null ? row.result() : row.result() + " (+" + row.suppressed() + " similar)";
                 table.row(
-                        toTheSecond(row.time()),
+                        truncateToSeconds(row.time()),
                         row.source(),
                         row.who(),
                         row.what(),
@@ -175,7 +177,7 @@ public final class AuditCommand extends GroupCommand {
                         row.from(),
                         row.durationMillis() == null
                                 ? null
-                                : HumanDuration.of(Duration.ofNanos((long) (row.durationMillis() * 1_000_000))),
+                                : HumanDuration.format(Duration.ofNanos((long) (row.durationMillis() * 1_000_000))),
                         row.operation(),
                         row.lease(),
                         row.requestId(),
@@ -184,7 +186,7 @@ public final class AuditCommand extends GroupCommand {
             return table;
         }
 
-        private static String toTheSecond(String time) {
+        private static String truncateToSeconds(String time) {
             return time.replaceFirst("\\.\\d+Z$", "Z");
         }
     }

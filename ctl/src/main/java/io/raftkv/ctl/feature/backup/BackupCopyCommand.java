@@ -96,74 +96,76 @@ final class BackupCopyCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        NamedRepository there =
+        NamedRepository destinationLocation =
                 RepositoryOption.named(to, invocation.contextStore().repositories());
         long startedNanos = System.nanoTime();
-        Repository into = null;
+        Repository destination = null;
         try {
-            into = RepositoryOption.open(invocation, there);
-            Set<String> clusters = copy(invocation, there, into);
-            writeDown(invocation, there, into, clusters, Optional.empty(), startedNanos);
+            destination = RepositoryOption.open(invocation, destinationLocation);
+            Set<String> clusters = copy(invocation, destinationLocation, destination);
+            recordRun(invocation, destinationLocation, destination, clusters, Optional.empty(), startedNanos);
         } catch (IOException | RuntimeException e) {
-            writeDown(invocation, there, into, Set.of(), Optional.of(e), startedNanos);
+            recordRun(invocation, destinationLocation, destination, Set.of(), Optional.of(e), startedNanos);
             throw e;
         }
         return ExitCode.OK;
     }
 
     /** @return the clusters whose backups are there now */
-    private Set<String> copy(Invocation invocation, NamedRepository there, Repository into) throws IOException {
-        NamedRepository here = repository.location(invocation);
-        Repository from = RepositoryOption.open(invocation, here);
-        requireSameKey(here, from, there, into);
+    private Set<String> copy(Invocation invocation, NamedRepository destinationLocation, Repository destination)
+            throws IOException {
+        NamedRepository sourceLocation = repository.location(invocation);
+        Repository source = RepositoryOption.open(invocation, sourceLocation);
+        requireSameKey(sourceLocation, source, destinationLocation, destination);
         Output output = invocation.output();
         List<CatalogEntry> copied = new ArrayList<>();
         List<CatalogEntry> present = new ArrayList<>();
-        List<CatalogEntry> wanted = wanted(from, invocation.pinnedCluster());
-        try (RepositoryLock adding = into.lockToAdd("backup copy", Optional.empty(), output::remark);
+        List<CatalogEntry> backupsToCopy = backupsToCopy(source, invocation.pinnedCluster());
+        try (RepositoryLock addLock = destination.lockToAdd("backup copy", Optional.empty(), output::warnUnlessQuiet);
                 StepProgress progress = new StepProgress(output)) {
-            into.renewMarker(output::warn);
-            into.sweep(adding);
-            Set<String> known =
-                    into.present().stream().map(CatalogEntry::sha256).collect(Collectors.toSet());
-            for (CatalogEntry entry : wanted) {
+            destination.renewMarker(output::warn);
+            destination.cleanUpAbandoned(addLock);
+            Set<String> known = destination.availableEntries().stream()
+                    .map(CatalogEntry::sha256)
+                    .collect(Collectors.toSet());
+            for (CatalogEntry entry : backupsToCopy) {
                 if (known.contains(entry.sha256())) {
                     present.add(entry);
                 } else {
-                    try (InputStream bytes = open(from, entry, output)) {
-                        copy(bytes, entry, into, adding, progress);
+                    try (InputStream bytes = open(source, entry, output)) {
+                        copy(bytes, entry, destination, addLock, progress);
                     }
-                    from.release(entry);
+                    source.release(entry);
                     copied.add(entry);
                 }
             }
         }
-        output.print(report(here, there, copied, present));
-        return wanted.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
+        output.print(report(sourceLocation, destinationLocation, copied, present));
+        return backupsToCopy.stream().map(CatalogEntry::clusterId).collect(Collectors.toSet());
     }
 
     /**
      * Keeps deletions out until the archive is open; what is open can be read to its end. So a copy that takes hours does
      * not keep the next run of a schedule from pruning.
      */
-    private static InputStream open(Repository from, CatalogEntry entry, Output output) throws IOException {
-        try (RepositoryLock ignored = from.lockShared("backup copy", output::remark)) {
-            return Files.newInputStream(from.file(entry));
+    private static InputStream open(Repository source, CatalogEntry entry, Output output) throws IOException {
+        try (RepositoryLock ignored = source.lockShared("backup copy", output::warnUnlessQuiet)) {
+            return Files.newInputStream(source.file(entry));
         }
     }
 
     /** As for a backup that is made there: monitoring asks for the last run, and a failed one counts. */
-    private void writeDown(
+    private void recordRun(
             Invocation invocation,
-            NamedRepository there,
-            Repository into,
+            NamedRepository destinationLocation,
+            Repository destination,
             Set<String> clusters,
             Optional<Exception> failure,
             long startedNanos) {
         ExitCode code = failure.map(CtlException::exitCodeOf).orElse(ExitCode.OK);
-        if (into != null) {
+        if (destination != null) {
             try {
-                into.record(new LastBackupRun(
+                destination.record(new LastBackupRun(
                         System.currentTimeMillis(),
                         code.value(),
                         null,
@@ -172,30 +174,40 @@ final class BackupCopyCommand extends CtlCommand {
                 failure.ifPresent(problem -> problem.addSuppressed(e));
             }
         }
-        metrics.leave(invocation.output(), directory -> {
+        metrics.write(invocation.output(), directory -> {
             BackupMetricsFile file = BackupMetricsFile.ofBackups(
-                    new LocalDisk(), directory, invocation.context().name(), RepositoryOption.owner(invocation, there));
+                    new LocalDisk(),
+                    directory,
+                    invocation.context().name(),
+                    RepositoryOption.owner(invocation, destinationLocation));
             if (failure.isPresent()) {
-                file.failed(BackupMetricKind.COPY, code.value());
+                file.recordFailure(BackupMetricKind.COPY, code.value());
                 return;
             }
-            List<CatalogEntry> entries = into.catalogue().entries().stream()
+            List<CatalogEntry> entries = destination.catalog().entries().stream()
                     .filter(entry -> clusters.contains(entry.clusterId()))
                     .toList();
-            file.succeeded(BackupMetricKind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
+            file.recordBackup(BackupMetricKind.COPY, entries, (System.nanoTime() - startedNanos) / 1_000_000);
         });
     }
 
     /** An archive is copied as it is, and a repository has one key for all that is in it. */
-    static void requireSameKey(NamedRepository here, Repository from, NamedRepository there, Repository into) {
-        if (from.marker().repositoryId().equals(into.marker().repositoryId())) {
-            throw new CtlException(ExitCode.USAGE, here.name() + " and " + there.name() + " are the same repository");
+    static void requireSameKey(
+            NamedRepository sourceLocation,
+            Repository source,
+            NamedRepository destinationLocation,
+            Repository destination) {
+        if (source.marker().repositoryId().equals(destination.marker().repositoryId())) {
+            throw new CtlException(
+                    ExitCode.USAGE,
+                    sourceLocation.name() + " and " + destinationLocation.name() + " are the same repository");
         }
-        if (!Objects.equals(from.marker().keyId(), into.marker().keyId())) {
+        if (!Objects.equals(source.marker().keyId(), destination.marker().keyId())) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,
-                    here.name() + " and " + there.name() + " are not encrypted with the same key",
-                    from.marker().keyId() == null
+                    sourceLocation.name() + " and " + destinationLocation.name()
+                            + " are not encrypted with the same key",
+                    source.marker().keyId() == null
                             ? "create the destination repository without --encrypt"
                             : "create the destination repository with the same key: raftkvctl repo init"
                                     + " DIR --encrypt --key-file FILE");
@@ -203,35 +215,35 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     /** Oldest first, so that each finds there what it continues. */
-    private List<CatalogEntry> wanted(Repository from, Optional<String> cluster) throws IOException {
-        Map<String, List<CatalogEntry>> clusters = from.present().stream()
+    private List<CatalogEntry> backupsToCopy(Repository source, Optional<String> cluster) throws IOException {
+        Map<String, List<CatalogEntry>> clusters = source.availableEntries().stream()
                 .filter(entry -> cluster.isEmpty() || cluster.get().equals(entry.clusterId()))
                 .collect(Collectors.groupingBy(CatalogEntry::clusterId, TreeMap::new, Collectors.toList()));
         if (all) {
             return clusters.values().stream().flatMap(List::stream).toList();
         }
-        List<CatalogEntry> wanted = id.equals(Repository.LATEST)
+        List<CatalogEntry> backupsToCopy = id.equals(Repository.LATEST)
                 ? clusters.values().stream()
-                        .flatMap(entries -> BackupChains.of(entries).newestSound().stream())
+                        .flatMap(entries -> BackupChains.of(entries).newestUsable().stream())
                         .flatMap(chain -> chain.archives().stream())
                         .toList()
-                : BackupChains.of(from.present())
-                        .chain(from.require(id).id())
+                : BackupChains.of(source.availableEntries())
+                        .chain(source.require(id).id())
                         .map(BackupChain::archives)
                         .orElse(List.of());
-        if (wanted.isEmpty()) {
+        if (backupsToCopy.isEmpty()) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    from.location() + " has no matching backup that can be restored",
-                    "raftkvctl repo check --repo " + from.location());
+                    source.location() + " has no matching backup that can be restored",
+                    "raftkvctl repo check --repo " + source.location());
         }
-        return wanted;
+        return backupsToCopy;
     }
 
     private static void copy(
-            InputStream bytes, CatalogEntry entry, Repository into, RepositoryLock lock, StepProgress progress)
+            InputStream bytes, CatalogEntry entry, Repository destination, RepositoryLock lock, StepProgress progress)
             throws IOException {
-        try (IncomingBackup incoming = into.beginCopy(lock, entry)) {
+        try (IncomingBackup incoming = destination.beginCopy(lock, entry)) {
             Path target = incoming.file();
             try (FileChannel out = FileChannel.open(
                     target,
@@ -241,9 +253,9 @@ final class BackupCopyCommand extends CtlCommand {
                 long copied = 0;
                 byte[] buffer = new byte[BUFFER_BYTES];
                 for (int count = bytes.read(buffer); count >= 0; count = bytes.read(buffer)) {
-                    ByteBuffer piece = ByteBuffer.wrap(buffer, 0, count);
-                    while (piece.hasRemaining()) {
-                        out.write(piece);
+                    ByteBuffer chunk = ByteBuffer.wrap(buffer, 0, count);
+                    while (chunk.hasRemaining()) {
+                        out.write(chunk);
                     }
                     copied += count;
                     done.progress(copied, entry.sizeBytes());
@@ -267,15 +279,23 @@ final class BackupCopyCommand extends CtlCommand {
     }
 
     private static CommandReport report(
-            NamedRepository here, NamedRepository there, List<CatalogEntry> copied, List<CatalogEntry> present) {
+            NamedRepository sourceLocation,
+            NamedRepository destinationLocation,
+            List<CatalogEntry> copied,
+            List<CatalogEntry> present) {
         long bytes = copied.stream().mapToLong(CatalogEntry::sizeBytes).sum();
         CommandReport report = CommandReport.of(
-                "BackupsCopied", new Copied(here.name(), there.name(), ids(copied), ids(present), bytes));
+                "BackupsCopied",
+                new Copied(sourceLocation.name(), destinationLocation.name(), ids(copied), ids(present), bytes));
         copied.forEach(entry -> report.line(
-                        Cell.of("✓ ", TextStyle.GOOD), entry.id(), " copied to ", there.name(), " and verified")
+                        Cell.of("✓ ", TextStyle.GOOD),
+                        entry.id(),
+                        " copied to ",
+                        destinationLocation.name(),
+                        " and verified")
                 .name(entry.id()));
         if (!present.isEmpty()) {
-            report.line(there.name() + " already had " + String.join(", ", ids(present)));
+            report.line(destinationLocation.name() + " already had " + String.join(", ", ids(present)));
         }
         return report;
     }

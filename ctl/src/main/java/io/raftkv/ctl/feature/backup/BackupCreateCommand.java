@@ -66,9 +66,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupCreateCommand extends CtlCommand {
     /** An election, or a machine that is busy for a moment, must not cost the backup of a night. */
-    private static final Duration SOURCE_WITHIN = Duration.ofSeconds(10);
+    private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Parameters(
             arity = "0..1",
@@ -115,41 +115,43 @@ public final class BackupCreateCommand extends CtlCommand {
     @Mixin
     private ChangeOptions change;
 
-    private String used = "";
+    private String sourceName = "";
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         BackupDestination destination = destination(invocation);
         if (change.dryRun()) {
-            return make(invocation, destination);
+            return createBackup(invocation, destination);
         }
         long startedNanos = System.nanoTime();
         ExitCode code;
         try {
-            code = make(invocation, destination);
+            code = createBackup(invocation, destination);
         } catch (IOException | RuntimeException e) {
-            writeDown(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
-            if (noOverlap && e instanceof CtlException refusal && ScheduleCredentials.isRefused(invocation, refusal)) {
+            recordRun(invocation, destination, CtlException.exitCodeOf(e), Optional.of(e), startedNanos);
+            if (noOverlap
+                    && e instanceof CtlException refusal
+                    && ScheduleCredentials.isDeniedByCluster(invocation, refusal)) {
                 throw new ScheduleAccessDeniedException(refusal);
             }
             throw e;
         }
-        writeDown(invocation, destination, code, Optional.empty(), startedNanos);
+        recordRun(invocation, destination, code, Optional.empty(), startedNanos);
         if (noOverlap && !stopped.isGiven()) {
-            ScheduleCredentials.warnOfLogin(invocation);
+            ScheduleCredentials.warnIfAdminToken(invocation);
         }
         return code;
     }
 
     /** The result of the run counts, whether it can be recorded or not. */
-    private void writeDown(
+    private void recordRun(
             Invocation invocation,
             BackupDestination destination,
             ExitCode code,
             Optional<Exception> failure,
             long startedNanos) {
         try {
-            destination.ended(code, failure.map(ErrorMessages::of));
+            destination.recordOutcome(code, failure.map(ErrorMessages::of));
         } catch (IOException | RuntimeException e) {
             // What prevents the backup often prevents this record too: that should be one message, not two.
             failure.ifPresentOrElse(
@@ -157,14 +159,14 @@ public final class BackupCreateCommand extends CtlCommand {
                     () -> invocation.warn(
                             "the result of this run was not recorded in the repository: " + ErrorMessages.of(e)));
         }
-        long tookMillis = (System.nanoTime() - startedNanos) / 1_000_000;
-        metrics.leave(
+        long elapsedMillis = (System.nanoTime() - startedNanos) / 1_000_000;
+        metrics.write(
                 invocation.output(),
-                into -> destination.measure(
-                        into, invocation.context().name(), incremental.isGiven(), code, tookMillis));
+                into -> destination.writeMetrics(
+                        into, invocation.context().name(), incremental.isGiven(), code, elapsedMillis));
         try {
             if (metrics.directory == null) {
-                destination.tellSchedules(
+                destination.updateScheduleMetrics(
                         invocation.environment(), invocation.context().name());
             }
         } catch (IOException | RuntimeException e) {
@@ -173,10 +175,10 @@ public final class BackupCreateCommand extends CtlCommand {
         }
     }
 
-    private ExitCode make(Invocation invocation, BackupDestination destination) throws IOException {
+    private ExitCode createBackup(Invocation invocation, BackupDestination destination) throws IOException {
         destination.requireReady();
         if (stopped.isGiven()) {
-            return makeOffline(invocation, destination);
+            return createOfflineBackup(invocation, destination);
         }
         BackupTransferOptions terms = new BackupTransferOptions(stale, rate.kibibytesPerSecond());
         Context context = invocation.context();
@@ -185,36 +187,36 @@ public final class BackupCreateCommand extends CtlCommand {
         Optional<IncrementalRequest> continuing = continuing(status);
         SourceNode source = sources.get(0);
         Plan plan = plan(context, source, destination, continuing);
-        return carryOut(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
+        return confirmAndCreate(invocation, destination, plan, continuing, () -> origin(invocation, sources, terms));
     }
 
     /** The cluster as soon as it has a usable node; when time runs out, the cluster as it is. */
     private ClusterStatus awaitSource(Invocation invocation) {
         ClusterProbe survey = invocation.survey();
-        Deadline deadline = Deadline.in(SOURCE_WITHIN);
-        ClusterStatus status = survey.take();
-        while (node == null && !stale && !SourceNode.isAnyIn(status) && !deadline.isOver()) {
-            deadline.pause(LOOK);
-            status = survey.take();
+        Deadline deadline = Deadline.in(SOURCE_TIMEOUT);
+        ClusterStatus status = survey.collect();
+        while (node == null && !stale && !SourceNode.existsIn(status) && !deadline.isExpired()) {
+            deadline.pause(POLL_INTERVAL);
+            status = survey.collect();
         }
         return status;
     }
 
-    private ExitCode makeOffline(Invocation invocation, BackupDestination destination) throws IOException {
+    private ExitCode createOfflineBackup(Invocation invocation, BackupDestination destination) throws IOException {
         if (stale || rate.isGiven() || incremental.limit().isPresent()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--stale, --rate and --incremental require a running node and cannot be used with --offline");
         }
         OfflineBackupOrigin origin = stopped.origin(invocation, node);
-        used = stopped.words(node);
-        String words = origin.choose().words();
-        invocation.say("Source " + used + " (stopped), " + words);
-        Plan plan = stopped.plan(used, words, destination);
-        return carryOut(invocation, destination, plan, Optional.empty(), () -> origin);
+        sourceName = stopped.words(node);
+        String words = origin.preview().words();
+        invocation.info("Source " + sourceName + " (stopped), " + words);
+        Plan plan = stopped.plan(sourceName, words, destination);
+        return confirmAndCreate(invocation, destination, plan, Optional.empty(), () -> origin);
     }
 
-    private ExitCode carryOut(
+    private ExitCode confirmAndCreate(
             Invocation invocation,
             BackupDestination destination,
             Plan plan,
@@ -222,14 +224,16 @@ public final class BackupCreateCommand extends CtlCommand {
             Supplier<BackupOrigin> origin)
             throws IOException {
         Confirmation confirmation = new Confirmation(invocation, change);
-        if (!(destination.replaces() ? confirmation.permits(plan, null) : confirmation.permitsUnasked(plan))) {
+        if (!(destination.replacesExisting()
+                ? confirmation.confirm(plan, null)
+                : confirmation.proceedUnlessDryRun(plan))) {
             return ExitCode.OK;
         }
         CommandReport report;
         try (StepProgress progress = new StepProgress(invocation.output());
-                InterruptHook ignored = InterruptHook.tell(
+                InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(), () -> "interrupted: no backup was created; run the command again")) {
-            report = destination.make(origin.get(), continuing, () -> used, progress);
+            report = destination.create(origin.get(), continuing, () -> sourceName, progress);
         }
         invocation.print(report);
         return ExitCode.OK;
@@ -237,8 +241,8 @@ public final class BackupCreateCommand extends CtlCommand {
 
     private BackupDestination destination(Invocation invocation) throws IOException {
         String given = target == null ? to : target;
-        boolean twice = given != null && (repository.isGiven() || (target != null && to != null));
-        if (twice) {
+        boolean multipleDestinations = given != null && (repository.isGiven() || (target != null && to != null));
+        if (multipleDestinations) {
             throw new CtlException(ExitCode.USAGE, "specify only one destination: a path, or --repo");
         }
         if (given != null && noOverlap) {
@@ -246,7 +250,7 @@ public final class BackupCreateCommand extends CtlCommand {
         }
         if (given != null) {
             return PathDestination.of(
-                    file(invocation, given), keyFile.key(invocation, Optional.empty()), invocation.output());
+                    resolveTarget(invocation, given), keyFile.key(invocation, Optional.empty()), invocation.output());
         }
         NamedRepository location = repository.location(invocation);
         return new RepositoryDestination(
@@ -259,13 +263,12 @@ public final class BackupCreateCommand extends CtlCommand {
     }
 
     /** @throws CtlException if it means something else than a file, or than a directory that exists */
-    private static Path file(Invocation invocation, String given) {
+    private static Path resolveTarget(Invocation invocation, String given) {
         Path path = TildeExpander.of(given);
-        boolean repository =
-                RepositoryOption.isElsewhere(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
-                        || !Files.exists(path)
-                                && invocation.contextStore().repositories().stream()
-                                        .anyMatch(known -> known.name().equals(given));
+        boolean repository = RepositoryOption.isRemote(given) && !Files.exists(Path.of(given.replaceFirst("/.*", "")))
+                || !Files.exists(path)
+                        && invocation.contextStore().repositories().stream()
+                                .anyMatch(known -> known.name().equals(given));
         if (repository) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -290,15 +293,18 @@ public final class BackupCreateCommand extends CtlCommand {
             return RepositoryOption.open(invocation, location);
         } catch (IOException | RuntimeException e) {
             if (!change.dryRun()) {
-                BackupMetricKind asked = incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
-                metrics.leave(
+                BackupMetricKind requestedKind =
+                        incremental.isGiven() ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
+                metrics.write(
                         invocation.output(),
                         into -> BackupMetricsFile.ofBackups(
                                         new LocalDisk(),
                                         into,
                                         invocation.context().name(),
                                         RepositoryOption.owner(invocation, location))
-                                .failed(asked, CtlException.exitCodeOf(e).value()));
+                                .recordFailure(
+                                        requestedKind,
+                                        CtlException.exitCodeOf(e).value()));
             }
             throw e;
         }
@@ -309,23 +315,23 @@ public final class BackupCreateCommand extends CtlCommand {
         if (node != null) {
             return List.of(SourceNode.named(status, node));
         }
-        return stale ? SourceNode.furthestFirst(status) : SourceNode.inOrder(status);
+        return stale ? SourceNode.mostUpToDateFirst(status) : SourceNode.inPreferenceOrder(status);
     }
 
     private BackupOrigin origin(Invocation invocation, List<SourceNode> sources, BackupTransferOptions terms) {
-        Duration timeout = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
+        Duration timeout = invocation.explicitTimeout().orElse(SourceNode.SNAPSHOT_TIMEOUT);
         List<BackupSourceAgent> agents = sources.stream()
                 .map(each -> new BackupSourceAgent(
                         each.node().id(),
                         each.why(),
                         invocation.agentOf(each.node()).withTimeout(timeout)))
                 .toList();
-        return new HttpBackupOrigin(agents, terms, chosen -> use(invocation, chosen));
+        return new HttpBackupOrigin(agents, terms, chosen -> reportSource(invocation, chosen));
     }
 
-    private void use(Invocation invocation, BackupSourceAgent source) {
-        used = source.nodeId();
-        invocation.say("Source " + used + " (" + source.why() + ")");
+    private void reportSource(Invocation invocation, BackupSourceAgent source) {
+        sourceName = source.nodeId();
+        invocation.info("Source " + sourceName + " (" + source.why() + ")");
     }
 
     /** A node that does not say which cluster it belongs to cannot continue a backup. */
@@ -348,12 +354,13 @@ public final class BackupCreateCommand extends CtlCommand {
                     parent.map(entry -> "incremental: restoring it also needs " + entry.id() + ", which is kept")
                             .orElse("a full backup: " + choice.reason()));
         }
-        if (destination.replaces()) {
-            consequences.add(destination.words() + " exists and will be replaced once the new archive is verified");
+        if (destination.replacesExisting()) {
+            consequences.add(
+                    destination.description() + " exists and will be replaced once the new archive is verified");
         }
         String id = source.node().id();
         return new Plan(
-                "Back up " + context.name() + " to " + destination.words(),
+                "Back up " + context.name() + " to " + destination.description(),
                 List.of(
                         parent.map(entry -> "read the log after index "
                                                 + entry.last().index())
@@ -413,12 +420,12 @@ public final class BackupCreateCommand extends CtlCommand {
                         node == null ? "no stopped node was given" : "both a data directory and a node were given",
                         "--offline DATA_DIR on this machine, or --offline --node ID");
             }
-            DataDirectoryLocation place = node == null
+            DataDirectoryLocation dataDirectoryLocation = node == null
                     ? DataDirectoryOptions.onThisMachine(invocation, Path.of(offline))
                     : DataDirectoryOptions.ofInventory(invocation, node);
             return new OfflineBackupOrigin(
-                    place.agent(),
-                    place.directory(),
+                    dataDirectoryLocation.agent(),
+                    dataDirectoryLocation.directory(),
                     wholeLog,
                     Optional.ofNullable(workDirectory).map(Path::toString));
         }
@@ -426,14 +433,14 @@ public final class BackupCreateCommand extends CtlCommand {
         /** @param extent up to where, and what is left out */
         Plan plan(String source, String extent, BackupDestination destination) {
             return new Plan(
-                    "Back up the stopped " + source + " to " + destination.words(),
+                    "Back up the stopped " + source + " to " + destination.description(),
                     List.of(
                             "read every key in the newest intact snapshot, and the subsequent log entries",
                             "write the data to an archive, " + extent,
                             "verify the archive",
                             "rename the archive to its final name"),
-                    destination.replaces()
-                            ? List.of(destination.words()
+                    destination.replacesExisting()
+                            ? List.of(destination.description()
                                     + " exists and will be replaced once the new archive is verified")
                             : List.of());
         }

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /** Where a backup goes. */
 interface BackupDestination {
     /** For the plan: its path or repository. */
-    String words();
+    String description();
 
     /** Whether this replaces something that exists. */
-    boolean replaces();
+    boolean replacesExisting();
 
     /** Called before any node is asked for data. */
     void requireReady() throws IOException;
@@ -28,29 +28,29 @@ interface BackupDestination {
      * @param continuing when it may be an incremental one
      * @param node that it came from, known once it has come
      */
-    CommandReport make(
+    CommandReport create(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException;
 
     /** The backup that it would continue if it were made now; none for a plain path, which knows no other backups. */
-    default ParentBackupSelection parent(IncrementalRequest continuing) throws IOException {
+    default ParentBackupSelection parent(IncrementalRequest incrementalRequest) throws IOException {
         throw new CtlException(
                 ExitCode.USAGE,
                 "--incremental works only with a repository",
                 "--repo DIR or NAME; see raftkvctl repo init");
     }
 
-    /** How the run ended, also before {@link #make}. */
-    default void ended(ExitCode code, Optional<String> problem) throws IOException {}
+    /** How the run ended, also before {@link #create}. */
+    default void recordOutcome(ExitCode code, Optional<String> problem) throws IOException {}
 
     /**
      * Leaves the figures for node_exporter; a plain path has none.
      *
      * @param incremental whether that was asked for
      */
-    default void measure(Path directory, String cluster, boolean incremental, ExitCode code, long tookMillis)
+    default void writeMetrics(Path directory, String cluster, boolean incremental, ExitCode code, long elapsedMillis)
             throws IOException {}
 
     /** A backup that was made by hand counts in the figures that a schedule of this machine leaves. */
-    default void tellSchedules(Map<String, String> environment, String cluster) throws IOException {}
+    default void updateScheduleMetrics(Map<String, String> environment, String cluster) throws IOException {}
 }

@@ -32,27 +32,27 @@ import java.util.Optional;
  * the bytes that the living cluster has.
  */
 public final class BackupDrill {
-    private final Path program;
-    private final OfflineAgentRunner files;
-    private final Duration patience;
+    private final Path agentBinary;
+    private final OfflineAgentRunner offlineAgent;
+    private final Duration readyTimeout;
     private final DrillSampling sampling;
     private final Optional<AgentClient> live;
 
     /**
-     * @param program raftkv-agent
-     * @param files the same program, for the data directory of a stopped node
-     * @param patience until the restored agent must be ready
+     * @param agentBinary raftkv-agent
+     * @param offlineAgent the same program, for the data directory of a stopped node
+     * @param readyTimeout until the restored agent must be ready
      * @param live the cluster that the backup is of, as far as there is one to compare with
      */
     public BackupDrill(
-            Path program,
-            OfflineAgentRunner files,
-            Duration patience,
+            Path agentBinary,
+            OfflineAgentRunner offlineAgent,
+            Duration readyTimeout,
             DrillSampling sampling,
             Optional<AgentClient> live) {
-        this.program = program;
-        this.files = files.throwaway();
-        this.patience = patience;
+        this.agentBinary = agentBinary;
+        this.offlineAgent = offlineAgent.exitWithParent();
+        this.readyTimeout = readyTimeout;
         this.sampling = sampling;
         this.live = live;
     }
@@ -62,21 +62,21 @@ public final class BackupDrill {
      * @param readMillis how long it took to verify and to unpack it
      * @throws UnrestorableException if what came back is not what the backup should hold
      */
-    public DrillResult prove(RestorePoint point, long readMillis, TemporaryRestoreDirectory place)
+    public DrillResult verifyRestore(RestorePoint point, long readMillis, TemporaryRestoreDirectory place)
             throws IOException, UnrestorableException {
         String clusterId = point.clusterId().toString();
         StopWatch watch = new StopWatch();
-        RestoredState state = proven(point, place);
+        RestoredState state = verifyState(point, place);
         long hashMillis = watch.lapMillis();
-        try (ThrowawayAgent agent = ThrowawayAgent.start(program, place)) {
-            agent.awaitReady(patience);
+        try (ThrowawayAgent agent = ThrowawayAgent.start(agentBinary, place)) {
+            agent.awaitReady(readyTimeout);
             long startMillis = watch.lapMillis();
             requireSame(
                     "keys in the restored agent",
                     state.keyCount(),
                     agent.client().stats().store().keyCount());
             ValueComparisonResult values =
-                    new ValueComparison(agent.client(), live, clusterId).of(state.sample(), sampling.seed());
+                    new ValueComparison(agent.client(), live, clusterId).compareAll(state.sample(), sampling.seed());
             return new DrillResult(
                     clusterId,
                     state.index(),
@@ -89,43 +89,44 @@ public final class BackupDrill {
         }
     }
 
-    private RestoredState proven(RestorePoint point, TemporaryRestoreDirectory place) throws UnrestorableException {
-        RestoredState restored = hashed(place, point.last().index(), sampling.size());
+    private RestoredState verifyState(RestorePoint point, TemporaryRestoreDirectory place)
+            throws UnrestorableException {
+        RestoredState restored = hashState(place, point.last().index(), sampling.size());
         // Archives of format 1 and of plain tar only know the state at their snapshot.
-        ArchivedState known = point.state().orElse(ArchivedState.of(point.snapshot()));
-        RestoredState same = known.index() == restored.index() ? restored : hashed(place, known.index(), 0);
-        requireSame("keys at index " + known.index(), known.keyCount(), same.keyCount());
-        requireSame("state hash at index " + known.index(), known.stateHash(), same.stateHash());
+        ArchivedState expected = point.state().orElse(ArchivedState.of(point.snapshot()));
+        RestoredState same = expected.index() == restored.index() ? restored : hashState(place, expected.index(), 0);
+        requireSame("keys at index " + expected.index(), expected.keyCount(), same.keyCount());
+        requireSame("state hash at index " + expected.index(), expected.stateHash(), same.stateHash());
         return restored;
     }
 
-    private static void requireSame(String what, Object expected, Object found) throws UnrestorableException {
-        if (!expected.equals(found)) {
-            throw new UnrestorableException(what + ": the restore produced " + found + " instead of " + expected);
+    private static void requireSame(String label, Object expected, Object actual) throws UnrestorableException {
+        if (!expected.equals(actual)) {
+            throw new UnrestorableException(label + ": the restore produced " + actual + " instead of " + expected);
         }
     }
 
     /** By a full scan of every key. */
-    private RestoredState hashed(TemporaryRestoreDirectory place, long index, int sampleSize)
+    private RestoredState hashState(TemporaryRestoreDirectory place, long index, int sampleSize)
             throws UnrestorableException {
-        StringBuilder answer = new StringBuilder();
+        StringBuilder stdout = new StringBuilder();
         List<String> arguments = new ArrayList<>(List.of("hash", "-o", "json", "--at-index=" + index));
         arguments.addAll(List.of("--sample=" + sampleSize, "--seed=" + sampling.seed()));
         arguments.addAll(
                 List.of("--work-dir=" + place.path(), "--", place.data().toString()));
         try {
-            files.run(arguments, line -> answer.append(line).append('\n'));
-            return Json.mapper().readValue(answer.toString(), RestoredState.class);
+            offlineAgent.run(arguments, line -> stdout.append(line).append('\n'));
+            return Json.mapper().readValue(stdout.toString(), RestoredState.class);
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    program + " did not return JSON",
+                    agentBinary + " did not return JSON",
                     "check that the CLI and the agent have the same version: raftkv-agent --version",
                     e);
         } catch (CtlException e) {
             place.requireUninterrupted();
-            boolean gone = e.exitCode() == ExitCode.NOT_FOUND && !(e instanceof HostException);
-            if (e.exitCode() == ExitCode.DAMAGED || gone) {
+            boolean missing = e.exitCode() == ExitCode.NOT_FOUND && !(e instanceof HostException);
+            if (e.exitCode() == ExitCode.DAMAGED || missing) {
                 throw new UnrestorableException(e.getMessage());
             }
             throw e;
@@ -150,7 +151,7 @@ public final class BackupDrill {
         }
 
         /** For people. */
-        String shown() {
+        String displayName() {
             return encoding.equals("base64") ? "base64:" + key : key;
         }
     }
@@ -171,10 +172,11 @@ public final class BackupDrill {
         ValueComparison(AgentClient restored, Optional<AgentClient> live, String clusterId) {
             this.restored = restored;
             this.live = live;
-            this.notCompared = live.isEmpty() ? "there is no cluster to compare with" : whyNot(live.get(), clusterId);
+            this.notCompared =
+                    live.isEmpty() ? "there is no cluster to compare with" : skipReason(live.get(), clusterId);
         }
 
-        private static String whyNot(AgentClient live, String clusterId) {
+        private static String skipReason(AgentClient live, String clusterId) {
             try {
                 live.health();
             } catch (CtlException e) {
@@ -192,11 +194,11 @@ public final class BackupDrill {
          * @param keys of the restored state, as a scan of its files found them
          * @throws UnrestorableException if the restored agent gives another revision than the files, or none
          */
-        ValueComparisonResult of(List<SampledKey> keys, long seed) throws UnrestorableException {
+        ValueComparisonResult compareAll(List<SampledKey> keys, long seed) throws UnrestorableException {
             for (SampledKey key : keys) {
-                StoredEntry back = read(key);
+                StoredEntry restoredEntry = read(key);
                 if (notCompared == null) {
-                    compare(key, back);
+                    compare(key, restoredEntry);
                 }
             }
             return new ValueComparisonResult(keys.size(), seed, same, changedSince, different, notCompared);
@@ -216,15 +218,15 @@ public final class BackupDrill {
             throw new UnrestorableException("the restored agent did not return a key that exists in its data files");
         }
 
-        private void compare(SampledKey key, StoredEntry back) {
+        private void compare(SampledKey key, StoredEntry restoredEntry) {
             try {
-                StoredEntry there = live.orElseThrow().read(key.bytes(), true);
-                if (there.revision() != back.revision()) {
+                StoredEntry liveEntry = live.orElseThrow().read(key.bytes(), true);
+                if (liveEntry.revision() != restoredEntry.revision()) {
                     changedSince++;
-                } else if (Arrays.equals(there.value(), back.value())) {
+                } else if (Arrays.equals(liveEntry.value(), restoredEntry.value())) {
                     same++;
                 } else {
-                    different.add(key.shown());
+                    different.add(key.displayName());
                 }
             } catch (AgentException e) {
                 if (e.errorCode() == ErrorCode.KEY_NOT_FOUND) {

@@ -58,8 +58,8 @@ import picocli.CommandLine.Parameters;
             "raftkvctl backup drill b-20261217T020001Z --repo main --sample 1000 --work-dir /mnt/scratch"
         })
 final class BackupDrillCommand extends CtlCommand {
-    private static final Duration READY_WITHIN = Duration.ofMinutes(10);
-    private static final Duration LIVE_ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration LIVE_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     @Parameters(
             arity = "0..1",
@@ -103,16 +103,16 @@ final class BackupDrillCommand extends CtlCommand {
         if (sampleSize < 0) {
             throw new CtlException(ExitCode.USAGE, "--sample must not be negative: " + sampleSize);
         }
-        Path program = AgentBinaryLocator.find(invocation.environment());
+        Path agentBinary = AgentBinaryLocator.find(invocation.environment());
         Path directory = workDirectory.choose(invocation);
         DrillTarget subject = subject(invocation);
-        if (!new Confirmation(invocation, change).permitsUnasked(plan(subject, directory))) {
+        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan(subject, directory))) {
             return ExitCode.OK;
         }
         StopWatch watch = new StopWatch();
         ExitCode code = ExitCode.FAILURE;
         try {
-            DrillResult result = result(invocation, subject, program, directory);
+            DrillResult result = result(invocation, subject, agentBinary, directory);
             code = ExitCode.OK;
             invocation.print(DrillReport.of(subject.name(), result));
             return code;
@@ -120,36 +120,37 @@ final class BackupDrillCommand extends CtlCommand {
             code = CtlException.exitCodeOf(e);
             throw e;
         } finally {
-            ExitCode ended = code;
-            metrics.leave(
+            ExitCode finalCode = code;
+            metrics.write(
                     invocation.output(),
-                    into -> subject.measure(into, invocation.context().name(), ended, watch.lapMillis()));
+                    into -> subject.writeMetrics(into, invocation.context().name(), finalCode, watch.lapMillis()));
         }
     }
 
     /** The only place that records whether this backup can be restored: other failures say nothing about that. */
-    private DrillResult result(Invocation invocation, DrillTarget subject, Path program, Path directory)
+    private DrillResult result(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
             throws IOException {
         Output output = invocation.output();
         try {
-            DrillResult result = drill(invocation, subject, program, directory);
+            DrillResult result = drill(invocation, subject, agentBinary, directory);
             int different = result.values().different().size();
             if (different > 0) {
                 result.values()
                         .different()
-                        .forEach(key -> output.remark("this key has a different value in the live cluster: " + key));
+                        .forEach(key ->
+                                output.warnUnlessQuiet("this key has a different value in the live cluster: " + key));
                 throw new UnrestorableException(
                         different + " of " + result.values().sampled()
                                 + " sampled values differ from the live cluster, at the same revision (--seed "
                                 + result.values().seed() + ")");
             }
-            subject.succeeded(output);
+            subject.recordSuccess(output);
             return result;
         } catch (UnrestorableException e) {
-            writeDown(() -> subject.failed(e.getMessage(), output), output);
+            recordFailure(() -> subject.recordFailure(e.getMessage(), output), output);
             throw new BackupInvalidException(subject.archive(), e.getMessage());
         } catch (BackupInvalidException e) {
-            writeDown(() -> subject.failed(e, output), output);
+            recordFailure(() -> subject.recordFailure(e, output), output);
             throw e;
         }
     }
@@ -159,7 +160,7 @@ final class BackupDrillCommand extends CtlCommand {
     }
 
     /** The user must hear that the backup is bad, even if that cannot be recorded. */
-    private static void writeDown(CatalogUpdate failure, Output output) {
+    private static void recordFailure(CatalogUpdate failure, Output output) {
         try {
             failure.write();
         } catch (IOException | RuntimeException e) {
@@ -167,43 +168,49 @@ final class BackupDrillCommand extends CtlCommand {
         }
     }
 
-    private DrillResult drill(Invocation invocation, DrillTarget subject, Path program, Path directory)
+    private DrillResult drill(Invocation invocation, DrillTarget subject, Path agentBinary, Path directory)
             throws IOException, UnrestorableException {
         Output output = invocation.output();
-        OfflineAgentRunner files = new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
+        OfflineAgentRunner offlineAgent =
+                new OfflineAgentRunner(invocation.hosts().thisMachine(), agentBinary.toString(), false);
         DrillSampling sampling = new DrillSampling(
                 sampleSize, seed == null ? ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE) : seed);
         BackupDrill drill = new BackupDrill(
-                program, files, invocation.givenTimeout().orElse(READY_WITHIN), sampling, live(invocation));
-        TemporaryRestoreDirectory.requireRoom(directory, subject.contentBytes());
+                agentBinary,
+                offlineAgent,
+                invocation.explicitTimeout().orElse(READY_TIMEOUT),
+                sampling,
+                liveClient(invocation));
+        TemporaryRestoreDirectory.requireDiskSpace(directory, subject.contentBytes());
         StopWatch watch = new StopWatch();
-        try (InterruptHook ignored = InterruptHook.tell(
+        try (InterruptHook ignored = InterruptHook.withMessage(
                         output, () -> "interrupted: the backup is unchanged, and the restored data is being removed");
-                TemporaryRestoreDirectory place = TemporaryRestoreDirectory.claim(
+                TemporaryRestoreDirectory place = TemporaryRestoreDirectory.create(
                         directory,
-                        left -> output.remark("removed the files of an earlier drill that was killed: " + left));
+                        left -> output.warnUnlessQuiet(
+                                "removed the files of an earlier drill that was killed: " + left));
                 StepProgress progress = new StepProgress(output)) {
             RestorePoint point;
-            try (var kept = subject.kept(output)) {
-                point = subject.verified(place.watched(progress.step("verify")));
-                TemporaryRestoreDirectory.requireRoom(directory, point.sizeBytes());
+            try (var kept = subject.lockAgainstDeletion(output)) {
+                point = subject.verify(place.interruptible(progress.step("verify")));
+                TemporaryRestoreDirectory.requireDiskSpace(directory, point.sizeBytes());
                 place.unpack(point, subject.key(), progress.step("unpack"));
             }
             progress.close();
-            output.say("Unpacked " + HumanSize.of(point.sizeBytes())
+            output.info("Unpacked " + HumanSize.format(point.sizeBytes())
                     + "; reading every key, then starting an agent on the data");
-            return drill.prove(point, watch.lapMillis(), place);
+            return drill.verifyRestore(point, watch.lapMillis(), place);
         }
     }
 
     /** No cluster is needed: a drill runs where the backups are. */
-    private static Optional<AgentClient> live(Invocation invocation) {
-        return Optional.of(invocation.client().withTimeout(LIVE_ANSWER_MAX));
+    private static Optional<AgentClient> liveClient(Invocation invocation) {
+        return Optional.of(invocation.client().withTimeout(LIVE_REQUEST_TIMEOUT));
     }
 
     private DrillTarget subject(Invocation invocation) throws IOException {
         boolean inRepository =
-                what == null || what.equals(Repository.LATEST) || BackupId.isMeantBy(what) || repository.isGiven();
+                what == null || what.equals(Repository.LATEST) || BackupId.isReference(what) || repository.isGiven();
         if (!inRepository) {
             Path archive = TildeExpander.of(what);
             Optional<Path> configured = RepositoryOption.keyFileFor(invocation, archive);
@@ -211,14 +218,14 @@ final class BackupDrillCommand extends CtlCommand {
             return DrillTarget.file(archive, keyFile.key(invocation, configured));
         }
         var location = repository.location(invocation);
-        DrillTarget subject = DrillTarget.catalogued(
+        DrillTarget subject = DrillTarget.cataloged(
                 RepositoryOption.open(invocation, location),
                 RepositoryOption.owner(invocation, location),
                 what == null ? Repository.LATEST : what,
                 invocation.pinnedCluster(),
                 keyFile.key(invocation, location.keyFile()),
                 invocation.output());
-        subject.entries().forEach(entry -> keyFile.requireNeeded(location, entry));
+        subject.entries().forEach(entry -> keyFile.requireEncryptedEntry(location, entry));
         return subject;
     }
 
@@ -243,7 +250,7 @@ final class BackupDrillCommand extends CtlCommand {
 
         /** @param backup its id, or its path */
         static CommandReport of(String backup, DrillResult result) {
-            DrillTimings times = result.times();
+            DrillTimings drillTimings = result.times();
             return CommandReport.of("BackupDrilled", new Drilled(backup, result))
                     .line(
                             Cell.of("✓ ", TextStyle.GOOD),
@@ -252,14 +259,19 @@ final class BackupDrillCommand extends CtlCommand {
                     .line(
                             Cell.of("✓ ", TextStyle.GOOD),
                             result.keyCount() + " keys, each read and hashed  state hash " + result.stateHash())
-                    .line(Cell.of("✓ ", TextStyle.GOOD), "a temporary agent served the data; ", words(result.values()))
-                    .line("a restore takes " + time(times.restoreMillis()) + " here: " + time(times.readMillis())
-                            + " to read and unpack it, " + time(times.startMillis())
-                            + " until an agent is ready  (the checks took " + time(times.proofMillis()) + ")")
+                    .line(
+                            Cell.of("✓ ", TextStyle.GOOD),
+                            "a temporary agent served the data; ",
+                            describe(result.values()))
+                    .line("a restore takes " + formatDuration(drillTimings.restoreMillis()) + " here: "
+                            + formatDuration(drillTimings.readMillis())
+                            + " to read and unpack it, " + formatDuration(drillTimings.startMillis())
+                            + " until an agent is ready  (the checks took " + formatDuration(drillTimings.proofMillis())
+                            + ")")
                     .name(backup);
         }
 
-        private static String words(ValueComparisonResult values) {
+        private static String describe(ValueComparisonResult values) {
             String sampled = values.sampled() + " values sampled (--seed " + values.seed() + ")";
             int compared = values.same() + values.changedSince();
             if (compared == 0 && values.notCompared() != null) {
@@ -270,8 +282,8 @@ final class BackupDrillCommand extends CtlCommand {
                     + (values.notCompared() == null ? "" : ", the rest not compared: " + values.notCompared());
         }
 
-        private static String time(long millis) {
-            return HumanDuration.of(Duration.ofMillis(millis));
+        private static String formatDuration(long millis) {
+            return HumanDuration.format(Duration.ofMillis(millis));
         }
     }
 }

@@ -29,15 +29,15 @@ public final class BackupListCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
-        Catalog catalogue = opened.catalogue();
-        for (CorruptCatalogException damaged : catalogue.damaged()) {
+        Catalog catalog = opened.catalog();
+        for (CorruptCatalogException damaged : catalog.damaged()) {
             invocation.warn(damaged.getMessage() + "; raftkvctl repo check --rebuild");
         }
-        List<CatalogEntry> newestFirst = new ArrayList<>(catalogue.entries());
+        List<CatalogEntry> newestFirst = new ArrayList<>(catalog.entries());
         Collections.reverse(newestFirst);
-        Map<String, String> flaws = opened.flaws();
+        Map<String, String> flaws = opened.problems();
         invocation.print(BackupListReport.of(opened.location(), newestFirst, flaws, Instant.now()));
-        flaws.forEach((id, why) -> invocation.warn(id + " cannot be restored: " + why));
+        flaws.forEach((id, reason) -> invocation.warn(id + " cannot be restored: " + reason));
         return ExitCode.OK;
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** How backups of a repository are shown. */
 final class BackupListReport {
-    private static final long CLOCKS_DIFFER_MILLIS = BackupStatusCommand.CLOCKS_DIFFER_SECONDS * 1000;
+    private static final long MAX_CLOCK_SKEW_MILLIS = BackupStatusCommand.MAX_CLOCK_SKEW_SECONDS * 1000;
 
     private BackupListReport() {}
 
@@ -45,12 +45,12 @@ final class BackupListReport {
                     entry.id(),
                     kind(entry, chains, flaws.containsKey(entry.id())),
                     // Without a right clock, nobody knows how old it is.
-                    entry.createdMillis() - now.toEpochMilli() > CLOCKS_DIFFER_MILLIS
+                    entry.createdMillis() - now.toEpochMilli() > MAX_CLOCK_SKEW_MILLIS
                             ? Cell.of("future", TextStyle.BAD)
                             : Cell.of(age(entry.createdMillis(), now), TextStyle.PLAIN),
                     entry.last().index(),
                     entry.keyCount(),
-                    HumanSize.of(entry.sizeBytes()),
+                    HumanSize.format(entry.sizeBytes()),
                     flaws.containsKey(entry.id()) && entry.isVerified()
                             ? Cell.of("-")
                             : outcome(entry.verification(), now),
@@ -83,50 +83,50 @@ final class BackupListReport {
     }
 
     static String age(long millis, Instant now) {
-        return HumanDuration.of(
+        return HumanDuration.format(
                 Duration.between(Instant.ofEpochMilli(millis), now).abs());
     }
 
-    private static Cell outcome(BackupCheckResult outcome, Instant now) {
-        if (outcome == null) {
+    private static Cell outcome(BackupCheckResult backupCheckResult, Instant now) {
+        if (backupCheckResult == null) {
             return Cell.of("never", TextStyle.WARNING);
         }
-        return outcome.good()
-                ? Cell.of(age(outcome.atMillis(), now) + " ago", TextStyle.GOOD)
+        return backupCheckResult.good()
+                ? Cell.of(age(backupCheckResult.atMillis(), now) + " ago", TextStyle.GOOD)
                 : Cell.of("FAILED", TextStyle.BAD);
     }
 
     static CommandReport of(CatalogEntry entry, CommandReport report) {
         report.line("backup      ", entry.id(), "  ", entry.archive())
                 .line("cluster     ", entry.clusterId(), "  epoch ", entry.epoch())
-                .line("restores    ", BackupReport.words(entry))
+                .line("restores    ", BackupReport.describe(entry))
                 .line("            ", Instant.ofEpochMilli(entry.lastStampMillis()))
-                .line("size        ", HumanSize.of(entry.contentBytes()), "→", HumanSize.of(entry.sizeBytes()))
+                .line("size        ", HumanSize.format(entry.contentBytes()), "→", HumanSize.format(entry.sizeBytes()))
                 .line("sha256      ", entry.sha256())
                 .line("key         ", entry.keyId() == null ? "not encrypted" : entry.keyId())
                 .line("parent      ", entry.parent() == null ? "none: this is a full backup" : entry.parent())
                 .line("created by  ", entry.createdBy(), ", ", Instant.ofEpochMilli(entry.createdMillis()))
-                .line("verified    ", words(entry.verification()))
-                .line("drill       ", words(entry.drill()));
+                .line("verified    ", describe(entry.verification()))
+                .line("drill       ", describe(entry.drill()));
         if (entry.isBeingDeleted()) {
             report.line(Cell.of("this backup is being deleted and can no longer be restored", TextStyle.WARNING));
         }
         return report;
     }
 
-    private static Cell words(BackupCheckResult outcome) {
-        if (outcome == null) {
+    private static Cell describe(BackupCheckResult backupCheckResult) {
+        if (backupCheckResult == null) {
             return Cell.of("never", TextStyle.WARNING);
         }
-        String when = Instant.ofEpochMilli(outcome.atMillis()) + ", "
-                + switch (outcome.proof()) {
+        String when = Instant.ofEpochMilli(backupCheckResult.atMillis()) + ", "
+                + switch (backupCheckResult.proof()) {
                     case BYTES -> "checksum matches the catalog";
                     case CONTENTS -> "unpacked and compared";
                     case RESTORED -> "restored into an agent";
                     case UNREAD -> "disk read error";
                 };
-        return outcome.good()
+        return backupCheckResult.good()
                 ? Cell.of(when, TextStyle.GOOD)
-                : Cell.of("FAILED " + when + ": " + outcome.problem(), TextStyle.BAD);
+                : Cell.of("FAILED " + when + ": " + backupCheckResult.problem(), TextStyle.BAD);
     }
 }

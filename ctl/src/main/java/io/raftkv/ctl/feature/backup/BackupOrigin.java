@@ -19,7 +19,7 @@ interface BackupOrigin {
      *
      * @throws ContinuationRefusedException if that log is not there any more, or is that of another history
      */
-    BackupContent prepareAfter(Continuation parent) throws IOException;
+    BackupContent prepareIncremental(Continuation parent) throws IOException;
 
     /** A node cannot continue a backup; one that stands alone is possible all the same. */
     public final class ContinuationRefusedException extends IOException {

@@ -69,14 +69,14 @@ final class BackupPruneCommand extends CtlCommand {
             List<String> deleted = new ArrayList<>();
             if (change.dryRun()) {
                 invocation.print(report(opened, decisions, deleted));
-                invocation.say("DRY RUN: nothing changed");
+                invocation.info("DRY RUN: nothing changed");
                 return ExitCode.OK;
             }
             if (decisions.stream().anyMatch(decision -> !decision.kept())
-                    && !new Confirmation(invocation, change).permits(plan(opened, policy, decisions), null)) {
+                    && !new Confirmation(invocation, change).confirm(plan(opened, policy, decisions), null)) {
                 return ExitCode.OK;
             }
-            prune.carryOut(decisions, entry -> deleted.add(entry.id()));
+            prune.execute(decisions, entry -> deleted.add(entry.id()));
             invocation.print(report(opened, decisions, deleted));
         }
         return ExitCode.OK;
@@ -84,13 +84,13 @@ final class BackupPruneCommand extends CtlCommand {
 
     private RepositoryLock lock(Invocation invocation, Repository opened) throws IOException {
         return change.dryRun()
-                ? opened.lockShared("backup prune --dry-run", invocation.output()::remark)
-                : opened.lockAlone("backup prune", invocation.output()::remark);
+                ? opened.lockShared("backup prune --dry-run", invocation.output()::warnUnlessQuiet)
+                : opened.lockExclusive("backup prune", invocation.output()::warnUnlessQuiet);
     }
 
     private static Plan plan(Repository opened, BackupRetentionPolicy policy, List<RetentionDecision> decisions) {
         return new Plan(
-                "Delete backups in " + opened.location() + " (keep " + policy.words() + ")",
+                "Delete backups in " + opened.location() + " (keep " + policy.describe() + ")",
                 decisions.stream()
                         .filter(decision -> !decision.kept())
                         .map(decision -> "delete " + decision.entry().id())
@@ -108,10 +108,11 @@ final class BackupPruneCommand extends CtlCommand {
                     decision.kept() ? Cell.of("keep", TextStyle.GOOD) : Cell.of("delete", TextStyle.WARNING),
                     String.join(", ", decision.reasons()));
         }
-        List<PruneDecision> fates = decisions.stream()
+        List<PruneDecision> pruneDecisions = decisions.stream()
                 .map(decision -> new PruneDecision(decision.entry().id(), decision.kept(), decision.reasons()))
                 .toList();
-        return CommandReport.of("BackupsPruned", new Pruned(opened.location(), change.dryRun(), fates, deleted))
+        return CommandReport.of(
+                        "BackupsPruned", new Pruned(opened.location(), change.dryRun(), pruneDecisions, deleted))
                 .table(table)
                 .names(deleted);
     }

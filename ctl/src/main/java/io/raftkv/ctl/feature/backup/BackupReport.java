@@ -56,36 +56,37 @@ final class BackupReport {
                         Cell.of("✓ ", TextStyle.GOOD),
                         file,
                         "  index " + verified.last().index(),
-                        "  " + HumanSize.of(verified.sizeBytes()) + "→"
-                                + HumanSize.of(result.created().sizeBytes()),
+                        "  " + HumanSize.format(verified.sizeBytes()) + "→"
+                                + HumanSize.format(result.created().sizeBytes()),
                         "  sha256 " + result.created().sha256())
-                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(verified))
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", describe(verified))
                 .name(file);
     }
 
     private record Cataloged(String id, String file, String node, CatalogEntry entry) {}
 
-    static CommandReport catalogued(CatalogEntry entry, String node, String file) {
+    static CommandReport cataloged(CatalogEntry entry, String node, String file) {
         return CommandReport.of("BackupCreated", new Cataloged(entry.id(), file, node, entry))
                 .line(
                         Cell.of("✓ ", TextStyle.GOOD),
                         entry.id(),
                         "  index " + entry.last().index(),
-                        "  " + HumanSize.of(entry.contentBytes()) + "→" + HumanSize.of(entry.sizeBytes()),
+                        "  " + HumanSize.format(entry.contentBytes()) + "→" + HumanSize.format(entry.sizeBytes()),
                         entry.keyId() == null ? "" : "  aes-gcm",
                         entry.parent() == null ? "  full" : "  based on " + entry.parent(),
                         "  sha256 " + entry.sha256())
-                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", words(entry))
+                .line(Cell.of("✓ ", TextStyle.GOOD), "verified  ", describe(entry))
                 .name(entry.id());
     }
 
-    static String words(CatalogEntry entry) {
-        return words(entry.keyCount(), entry.knownAt(), entry.last().index());
+    static String describe(CatalogEntry entry) {
+        return describe(
+                entry.keyCount(), entry.effectiveStateIndex(), entry.last().index());
     }
 
-    private static String words(long keyCount, long knownAt, long lastIndex) {
-        long logEntries = lastIndex - knownAt;
-        return keyCount + " keys at index " + knownAt
+    private static String describe(long keyCount, long stateIndex, long lastIndex) {
+        long logEntries = lastIndex - stateIndex;
+        return keyCount + " keys at index " + stateIndex
                 + (logEntries == 0 ? "" : ", then " + logEntries + " log entries");
     }
 
@@ -94,7 +95,7 @@ final class BackupReport {
         CommandReport report = CommandReport.of("BackupVerified", contents)
                 .line(Cell.of("✓ ", TextStyle.GOOD), verified.archive(), "  archive is intact")
                 .line("cluster     ", contents.clusterId(), "  epoch ", contents.epoch())
-                .line("restores    ", words(verified))
+                .line("restores    ", describe(verified))
                 .line("            up to index ", contents.lastIndex(), ", ", contents.lastStamp())
                 .line("parent      ", verified.parent().orElse("none: this is a full backup"))
                 .line("created by  ", contents.madeBy())
@@ -103,9 +104,9 @@ final class BackupReport {
         return report;
     }
 
-    private static String words(VerifiedBackup verified) {
+    private static String describe(VerifiedBackup verified) {
         ArchivedState state = verified.knownState();
-        return words(state.keyCount(), state.index(), verified.last().index());
+        return describe(state.keyCount(), state.index(), verified.last().index());
     }
 
     private static Contents contents(VerifiedBackup verified) {

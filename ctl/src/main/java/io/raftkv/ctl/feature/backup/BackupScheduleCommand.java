@@ -65,7 +65,7 @@ final class BackupScheduleCommand extends GroupCommand {
                 }
             }
             if (files.isEmpty()) {
-                throw schedule.none("show", owner);
+                throw schedule.notFound("show", owner);
             }
             CommandReport report = CommandReport.of("BackupSchedule", new ScheduleContents(files))
                     .names(List.copyOf(files.keySet()));
@@ -79,7 +79,7 @@ final class BackupScheduleCommand extends GroupCommand {
     }
 
     /** Where systemd remembers when a timer last ran. */
-    private static final Path STAMPS = Path.of("/var/lib/systemd/timers");
+    private static final Path TIMER_STAMP_DIRECTORY = Path.of("/var/lib/systemd/timers");
 
     /** {@code raftkvctl backup schedule remove}. */
     @Command(
@@ -107,51 +107,51 @@ final class BackupScheduleCommand extends GroupCommand {
             List<String> names = installed.stream()
                     .flatMap(known -> schedule.installed().files(known).stream())
                     .toList();
-            List<String> there = names.stream()
+            List<String> existingFiles = names.stream()
                     .map(directory::resolve)
                     .filter(Files::exists)
                     .map(Path::toString)
                     .toList();
-            if (there.isEmpty()) {
-                throw schedule.none("remove", owner);
+            if (existingFiles.isEmpty()) {
+                throw schedule.notFound("remove", owner);
             }
             Optional<ScheduleToken> token =
                     ScheduleToken.installed(schedule.installed(), owner).filter(own -> schedule.isForThisMachine());
             Optional<String> cluster = schedule.installed().clusterOf(owner);
             List<String> steps = new ArrayList<>();
-            there.forEach(file -> steps.add("remove " + file));
+            existingFiles.forEach(file -> steps.add("remove " + file));
             token.ifPresent(own -> steps.add("revoke the token " + own.name() + ", and remove " + own.file()));
             Plan plan = new Plan(
-                    "Stop scheduled backups into " + owner.given(), steps, List.of("existing backups are kept"));
-            if (!new Confirmation(invocation, change).permits(plan, null)) {
+                    "Stop scheduled backups into " + owner.repoArgument(), steps, List.of("existing backups are kept"));
+            if (!new Confirmation(invocation, change).confirm(plan, null)) {
                 return ExitCode.OK;
             }
             schedule.requireWritable();
-            if (schedule.tellsSystemd()) {
+            if (schedule.notifiesSystemd()) {
                 for (BackupSchedule each :
-                        installed.stream().filter(BackupSchedule::isTimed).toList()) {
+                        installed.stream().filter(BackupSchedule::hasTimer).toList()) {
                     BackupScheduleInstallCommand.systemctl(invocation, "disable", "--now", each.timer());
                 }
             }
             List<String> removed = new ArrayList<>();
             // Without runs, the figures that they left would grow old, and an alarm would ring for ever.
-            for (Path metrics : schedule.installed().metricsOf(owner)) {
+            for (Path metrics : schedule.installed().metricsDirectoriesOf(owner)) {
                 removed.addAll(BackupMetricsFile.remove(new LocalDisk(), metrics, owner));
             }
             // While the files still name it: a removal that is interrupted can be repeated.
-            boolean ended = token.isEmpty() || token.get().end(invocation, cluster.orElseThrow());
+            boolean tokenRevoked = token.isEmpty() || token.get().revoke(invocation, cluster.orElseThrow());
             removed.addAll(ScheduleFiles.remove(new LocalDisk(), directory, names));
-            if (schedule.tellsSystemd()) {
+            if (schedule.notifiesSystemd()) {
                 BackupScheduleInstallCommand.systemctl(invocation, "daemon-reload");
                 for (BackupSchedule each : installed) { // or the next schedule would catch up at once
-                    Files.deleteIfExists(STAMPS.resolve("stamp-" + each.timer()));
+                    Files.deleteIfExists(TIMER_STAMP_DIRECTORY.resolve("stamp-" + each.timer()));
                 }
             }
             CommandReport report = CommandReport.of("BackupScheduleRemoved", new Removed(removed))
                     .names(removed);
             removed.forEach(file -> report.line("removed ", file));
             invocation.print(report);
-            return ended ? ExitCode.OK : ExitCode.PARTIAL;
+            return tokenRevoked ? ExitCode.OK : ExitCode.PARTIAL;
         }
     }
 }

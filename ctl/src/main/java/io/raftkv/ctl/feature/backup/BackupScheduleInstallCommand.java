@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
             "raftkvctl backup schedule install --repo main --at hourly --incremental --full-every 1d"
         })
 final class BackupScheduleInstallCommand extends CtlCommand {
-    static final List<String> UNATTENDED = List.of("--quiet", "--no-input");
+    static final List<String> UNATTENDED_FLAGS = List.of("--quiet", "--no-input");
 
     @Mixin
     private ScheduleOptions schedule;
@@ -112,7 +112,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (!schedule.isForThisMachine()) { // a package holds no secret, and its cluster may be out of reach
-            return install(invocation, ScheduleCredentials.AS_GIVEN);
+            return install(invocation, ScheduleCredentials.CALLER_TOKEN);
         }
         RepositoryIdentity owner = schedule.owner(invocation);
         InstalledSchedules installed = schedule.installed();
@@ -137,12 +137,12 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         + " with the backup role, and store it in " + token.file()));
         files.keySet().forEach(name -> steps.add("write " + directory.resolve(name)));
         List<String> timers = planned.stream()
-                .filter(BackupSchedule::isTimed)
+                .filter(BackupSchedule::hasTimer)
                 .map(BackupSchedule::timer)
                 .toList();
-        List<String> outdated = outdated(invocation, planned);
-        outdated.forEach(name -> steps.add("remove " + directory.resolve(name)));
-        if (schedule.tellsSystemd()) {
+        List<String> obsoleteFiles = obsoleteFiles(invocation, planned);
+        obsoleteFiles.forEach(name -> steps.add("remove " + directory.resolve(name)));
+        if (schedule.notifiesSystemd()) {
             steps.add("systemctl daemon-reload, enable --now " + String.join(" ", timers));
         }
         String when = planned.get(0).when();
@@ -150,36 +150,36 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                 new Plan("Schedule backups of " + invocation.context().name() + ": " + when, steps, commands(planned));
         String name =
                 schedule.cron() ? planned.get(0).crontab() : planned.get(0).service();
-        requireOwn(directory.resolve(name), files.get(name));
-        String cluster = BackupSchedule.clusterIn(files.get(name)).orElseThrow();
+        requireSameCluster(directory.resolve(name), files.get(name));
+        String cluster = BackupSchedule.parseCluster(files.get(name)).orElseThrow();
         RepositoryIdentity owner = schedule.owner(invocation);
         Optional<ScheduleToken> before = ScheduleToken.installed(schedule.installed(), owner);
         if (schedule.isForThisMachine()) {
-            tryOut(invocation, planned.get(0), access);
+            runPreflight(invocation, planned.get(0), access);
         }
-        if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
             access.warning().ifPresent(invocation::warn);
             return ExitCode.OK;
         }
         schedule.requireWritable();
         if (access.own().isPresent()) {
             ScheduleToken token = access.own().get();
-            Optional<String> refusal = access.isNew() ? token.make(invocation.client()) : Optional.empty();
+            Optional<String> refusal = access.isNew() ? token.create(invocation.client()) : Optional.empty();
             if (refusal.isPresent()) {
-                return install(invocation, ScheduleCredentials.without(refusal.get(), false));
+                return install(invocation, ScheduleCredentials.withoutDedicatedToken(refusal.get(), false));
             }
-            handOver(invocation, token, planned.get(0), cluster);
+            assignToken(invocation, token, planned.get(0), cluster);
         }
         List<String> written = ScheduleFiles.write(new LocalDisk(), directory, files);
-        ScheduleFiles.remove(new LocalDisk(), directory, outdated);
-        if (schedule.tellsSystemd()) {
+        ScheduleFiles.remove(new LocalDisk(), directory, obsoleteFiles);
+        if (schedule.notifiesSystemd()) {
             systemctl(invocation, "daemon-reload");
             for (String timer : timers) {
                 systemctl(invocation, "enable", "--now", timer);
             }
         }
         if (schedule.isForThisMachine()) {
-            schedule.otherKind("remove", owner)
+            schedule.otherSchedulerCommand("remove", owner)
                     .ifPresent(command ->
                             invocation.warn("there is another schedule for the same repository, so each backup runs"
                                     + " twice; to remove the other schedule: " + command));
@@ -190,7 +190,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         written.forEach(file -> report.line("wrote ", file));
         invocation.print(report);
         access.own()
-                .ifPresent(token -> invocation.say("the schedule uses the token " + token.name()
+                .ifPresent(token -> invocation.info("the schedule uses the token " + token.name()
                         + ", with the backup role, from " + token.file()));
         access.warning().ifPresent(invocation::warn);
         if (!ScheduleToken.isUsedByAll(schedule.installed(), owner, access.own())) {
@@ -200,54 +200,54 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         boolean unused = schedule.isForThisMachine()
                 && before.isPresent()
                 && ScheduleToken.installed(schedule.installed(), owner).isEmpty();
-        return unused && !before.get().end(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
+        return unused && !before.get().revoke(invocation, cluster) ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    private SchedulePreflight trial(Invocation invocation) {
+    private SchedulePreflight preflight(Invocation invocation) {
         return new SchedulePreflight(invocation.hosts().thisMachine(), schedule.cron() ? user : "root");
     }
 
     /** Changes nothing, so a token of its own is not there yet, or not for its user. */
-    private void tryOut(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
+    private void runPreflight(Invocation invocation, BackupSchedule backups, ScheduleCredentials access) {
         requireDirectory("--metrics-dir", metricsDirectory, "no metrics would be written");
         requireDirectory("--drill-dir", drill.directory, "every drill would fail");
-        SchedulePreflight trial = trial(invocation);
+        SchedulePreflight preflight = preflight(invocation);
         if (access.own().isPresent()) {
-            trial.runWithoutToken(backups.commands().get(0));
+            preflight.runWithoutToken(backups.commands().get(0));
         } else {
-            trial.run(backups.commands().get(0));
+            preflight.run(backups.commands().get(0));
         }
-        trial.requireReadable(invocation.context().tls());
+        preflight.requireReadable(invocation.context().tls());
         backups.copiedTo()
-                .ifPresent(second -> trial.look(
+                .ifPresent(copyTarget -> preflight.runReadOnly(
                         program.toString(),
                         "backup",
                         "list",
                         "--repo",
-                        second.address().text()));
+                        copyTarget.address().text()));
     }
 
     /** Gives the token to the user of the schedule, and tries it. If that fails, no token is left without a schedule. */
-    private void handOver(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
+    private void assignToken(Invocation invocation, ScheduleToken token, BackupSchedule backups, String cluster)
             throws IOException {
-        SchedulePreflight trial = trial(invocation);
+        SchedulePreflight preflight = preflight(invocation);
         String before = Files.getOwner(token.file()).getName();
         try {
-            token.handTo(trial.user());
-            trial.run(backups.commands().get(0));
+            token.changeOwner(preflight.user());
+            preflight.run(backups.commands().get(0));
         } catch (IOException | CtlException e) {
             if (ScheduleToken.installed(schedule.installed(), backups.repository())
                     .isPresent()) {
-                token.handTo(before);
+                token.changeOwner(before);
             } else {
-                token.end(invocation, cluster);
+                token.revoke(invocation, cluster);
             }
             throw e;
         }
     }
 
     /** What made copies until now, if none are wanted any more. */
-    private List<String> outdated(Invocation invocation, List<BackupSchedule> planned) throws IOException {
+    private List<String> obsoleteFiles(Invocation invocation, List<BackupSchedule> planned) throws IOException {
         if (planned.stream().anyMatch(each -> each.purpose() == ScheduledJobKind.COPY)) {
             return List.of();
         }
@@ -259,20 +259,20 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     }
 
     /** Without its metrics, an alarm never exists, and nobody reads the warning of a run at night. */
-    private static void requireDirectory(String option, Path directory, String otherwise) {
+    private static void requireDirectory(String option, Path directory, String consequence) {
         if (directory != null && !Files.isDirectory(directory)) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    option + ": there is no directory " + directory + ", so " + otherwise,
+                    option + ": there is no directory " + directory + ", so " + consequence,
                     "create the directory, or specify a different one");
         }
     }
 
     /** A repository has one schedule per machine: overwriting it would silently end the backups of another cluster. */
-    private static void requireOwn(Path file, String planned) throws IOException {
-        String own = BackupSchedule.clusterIn(planned).orElseThrow();
+    private static void requireSameCluster(Path file, String planned) throws IOException {
+        String own = BackupSchedule.parseCluster(planned).orElseThrow();
         Optional<String> other = Files.exists(file)
-                ? BackupSchedule.clusterIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                ? BackupSchedule.parseCluster(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
                         .filter(name -> !name.equals(own))
                 : Optional.empty();
         if (other.isPresent()) {
@@ -288,7 +288,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     private static List<String> commands(List<BackupSchedule> planned) {
         return planned.stream()
                 .flatMap(each -> each.commands().stream()
-                        .map(words -> "runs " + String.join(" ", words) + ", at " + each.when()))
+                        .map(commandLine -> "runs " + String.join(" ", commandLine) + ", at " + each.when()))
                 .toList();
     }
 
@@ -307,16 +307,17 @@ final class BackupScheduleInstallCommand extends CtlCommand {
 
     private List<BackupSchedule> planned(Invocation invocation, ScheduleCredentials access) throws IOException {
         NamedRepository location = schedule.repository().location(invocation);
-        String path = RepositoryOption.lasting(invocation, location.address()).text();
-        ScheduleConnectionOptions lasting = ScheduleConnectionOptions.of(invocation, access.own());
+        String path =
+                RepositoryOption.selfContained(invocation, location.address()).text();
+        ScheduleConnectionOptions connectionOptions = ScheduleConnectionOptions.of(invocation, access.own());
         List<String> metrics = metricsDirectory == null
                 ? List.of()
                 : List.of(
                         "--metrics-dir",
                         metricsDirectory.toAbsolutePath().normalize().toString());
-        List<String> common = new ArrayList<>(lasting.cluster());
+        List<String> common = new ArrayList<>(connectionOptions.cluster());
         common.addAll(List.of("--repo", path));
-        common.addAll(lasting.access());
+        common.addAll(connectionOptions.access());
         keyFile(invocation, location).ifPresent(file -> common.addAll(List.of("--key-file", file.toString())));
         common.addAll(metrics);
         List<String> create = new ArrayList<>(List.of(program.toString(), "backup", "create"));
@@ -324,17 +325,24 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         create.addAll(incremental.arguments());
         create.addAll(rate.arguments());
         create.add("--no-overlap");
-        create.addAll(UNATTENDED);
+        create.addAll(UNATTENDED_FLAGS);
         List<List<String>> commands = new ArrayList<>(List.of(create));
         if (keep.isGiven()) {
-            commands.add(keep.command(invocation, program.toString(), lasting.cluster(), location));
+            commands.add(keep.pruneCommand(invocation, program.toString(), connectionOptions.cluster(), location));
         }
-        Optional<RepositoryIdentity> second = copies.owner(invocation, location);
-        List<List<String>> copying = second.isEmpty()
+        Optional<RepositoryIdentity> copyTarget = copies.owner(invocation, location);
+        List<List<String>> copyCommands = copyTarget.isEmpty()
                 ? List.of()
-                : copies.commands(invocation, program.toString(), lasting.cluster(), path, second.get(), keep, metrics);
+                : copies.commands(
+                        invocation,
+                        program.toString(),
+                        connectionOptions.cluster(),
+                        path,
+                        copyTarget.get(),
+                        keep,
+                        metrics);
         if (schedule.cron()) {
-            commands.addAll(copying);
+            commands.addAll(copyCommands);
         }
         // Where clocks go forward at night, the times before four do not exist on that day.
         String when = at != null ? at : schedule.cron() ? "0 4 * * *" : "*-*-* 04:00";
@@ -342,30 +350,31 @@ final class BackupScheduleInstallCommand extends CtlCommand {
         String name = schedule.installed().nameFor(owner);
         if (schedule.installed().of(owner).isEmpty()) {
             schedule.installed()
-                    .rivalOf(owner)
-                    .ifPresent(rival -> invocation.say(rival.address() + " already has the schedule named "
+                    .conflictingOwner(owner)
+                    .ifPresent(conflicting -> invocation.info(conflicting.address() + " already has the schedule named "
                             + owner.name() + ", so the new schedule is named " + name
                             + "; if that repository no longer exists: "
-                            + schedule.command("remove", rival.address().text(), schedule.cron())));
+                            + schedule.command("remove", conflicting.address().text(), schedule.cron())));
         }
         try {
             List<BackupSchedule> planned = new ArrayList<>();
             planned.add(new BackupSchedule(
                     ScheduledJobKind.BACKUP,
                     owner,
-                    second,
+                    copyTarget,
                     name,
                     schedule.requireTime(invocation, "--at", when),
                     user,
                     commands));
-            if (second.isPresent() && !schedule.cron()) {
-                planned.add(new BackupSchedule(ScheduledJobKind.COPY, owner, second, name, when, user, copying));
+            if (copyTarget.isPresent() && !schedule.cron()) {
+                planned.add(
+                        new BackupSchedule(ScheduledJobKind.COPY, owner, copyTarget, name, when, user, copyCommands));
             }
             drill.when(schedule.cron()).ifPresent(drillWhen -> {
-                List<String> words = new ArrayList<>(List.of(program.toString(), "backup", "drill"));
-                words.addAll(drill.arguments());
-                words.addAll(common);
-                words.addAll(UNATTENDED);
+                List<String> commandLine = new ArrayList<>(List.of(program.toString(), "backup", "drill"));
+                commandLine.addAll(drill.arguments());
+                commandLine.addAll(common);
+                commandLine.addAll(UNATTENDED_FLAGS);
                 planned.add(new BackupSchedule(
                         ScheduledJobKind.DRILL,
                         owner,
@@ -373,7 +382,7 @@ final class BackupScheduleInstallCommand extends CtlCommand {
                         name,
                         schedule.requireTime(invocation, "--drill", drillWhen),
                         user,
-                        List.of(words)));
+                        List.of(commandLine)));
             });
             return planned;
         } catch (IllegalArgumentException e) {
@@ -382,16 +391,16 @@ final class BackupScheduleInstallCommand extends CtlCommand {
     }
 
     static void systemctl(Invocation invocation, String... arguments) {
-        List<String> words = new ArrayList<>(List.of("systemctl"));
-        words.addAll(List.of(arguments));
+        List<String> commandLine = new ArrayList<>(List.of("systemctl"));
+        commandLine.addAll(List.of(arguments));
         CommandOutcome outcome = invocation
                 .hosts()
                 .thisMachine()
-                .run(HostCommand.of(words.toArray(String[]::new)).asRoot(true));
+                .run(HostCommand.of(commandLine.toArray(String[]::new)).asRoot(true));
         if (!outcome.isSuccess()) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    "the files were written, but " + String.join(" ", words) + " failed: "
+                    "the files were written, but " + String.join(" ", commandLine) + " failed: "
                             + outcome.errors().strip(),
                     "fix the error, then run this command again");
         }

@@ -54,35 +54,35 @@ final class BackupShowCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         Repository opened = repository.open(invocation);
         CatalogEntry entry = opened.require(id);
-        BackupChains chains = BackupChains.of(opened.present());
+        BackupChains chains = BackupChains.of(opened.availableEntries());
         Optional<BackupChain> chain = chains.chain(entry.id());
         String flaw =
-                chain.isPresent() ? null : chains.flaw(entry.id()).orElse("its archive is missing or was changed");
+                chain.isPresent() ? null : chains.problem(entry.id()).orElse("its archive is missing or was changed");
         List<String> ids = chain.map(BackupChain::archives).orElse(List.of()).stream()
                 .map(CatalogEntry::id)
                 .toList();
-        BackupDetails shown = new BackupDetails(
+        BackupDetails backupDetails = new BackupDetails(
                 entry,
                 ids,
                 chain.map(BackupChain::firstPoint).orElse(null),
                 chain.map(BackupChain::lastPoint).orElse(null),
                 flaw);
-        CommandReport report =
-                BackupListReport.of(entry, CommandReport.of("Backup", shown)).name(entry.id());
+        CommandReport report = BackupListReport.of(entry, CommandReport.of("Backup", backupDetails))
+                .name(entry.id());
         chain.ifPresentOrElse(
-                whole -> report.line("chain       ", words(whole))
-                        .line("            from ", whole.firstPoint().words())
-                        .line("            to   ", whole.lastPoint().words()),
+                whole -> report.line("chain       ", describe(whole))
+                        .line("            from ", whole.firstPoint().describe())
+                        .line("            to   ", whole.lastPoint().describe()),
                 () -> report.line("chain       ", Cell.of("BROKEN: " + flaw, TextStyle.BAD)));
         invocation.print(report);
         return ExitCode.OK;
     }
 
-    private static String words(BackupChain chain) {
+    private static String describe(BackupChain chain) {
         int count = chain.archives().size();
         return count
                 + (count == 1 ? " archive, " : " archives, ")
-                + HumanSize.of(chain.sizeBytes())
+                + HumanSize.format(chain.sizeBytes())
                 + (chain.firstPoint().index() == chain.lastPoint().index()
                         ? ""
                         : ": any point in between can be restored");

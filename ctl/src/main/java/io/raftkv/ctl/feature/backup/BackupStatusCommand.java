@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
         })
 final class BackupStatusCommand extends CtlCommand {
     /** The clocks of two machines are never quite the same. */
-    static final long CLOCKS_DIFFER_SECONDS = 60;
+    static final long MAX_CLOCK_SKEW_SECONDS = 60;
 
     @Option(
             names = "--max-age",
@@ -93,9 +93,11 @@ final class BackupStatusCommand extends CtlCommand {
      */
     private record CopyTargetStatus(String repository, BackupAge lastVerified, String problem, boolean fresh) {
         Cell words() {
-            String words = repository + ", "
-                    + (problem == null ? BackupStatusCommand.words(lastVerified) : "unknown: " + problem);
-            return fresh ? Cell.of(words) : Cell.of(words + (problem == null ? "  TOO OLD" : ""), TextStyle.BAD);
+            String description = repository + ", "
+                    + (problem == null ? BackupStatusCommand.describe(lastVerified) : "unknown: " + problem);
+            return fresh
+                    ? Cell.of(description)
+                    : Cell.of(description + (problem == null ? "  TOO OLD" : ""), TextStyle.BAD);
         }
     }
 
@@ -130,38 +132,38 @@ final class BackupStatusCommand extends CtlCommand {
         Repository opened = RepositoryOption.open(invocation, location);
         Instant now = Instant.now();
         Optional<String> pinned = invocation.pinnedCluster();
-        List<CatalogEntry> entries = opened.present().stream()
+        List<CatalogEntry> entries = opened.availableEntries().stream()
                 .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
                 .toList();
-        List<CatalogEntry> proven = opened.proven().stream()
+        List<CatalogEntry> verifiedEntries = opened.verifiedEntries().stream()
                 .filter(entry -> pinned.isEmpty() || pinned.get().equals(entry.clusterId()))
                 .toList();
         BackupAge last = newest(entries, now);
-        BackupAge verified = newest(proven, now);
+        BackupAge verified = newest(verifiedEntries, now);
         LastClusterDrills drills = opened.lastDrills().of(pinned);
         BackupAge drill = point(drills.good(), now);
         FailedDrill failed = failedSince(drill, drills.failed(), now);
         LastBackupRun run = opened.lastRun().orElse(null);
         List<RepositoryLockHolder> holders = opened.holders().stream()
-                .filter(held -> !held.stale())
+                .filter(repositoryLockFile -> !repositoryLockFile.stale())
                 .map(RepositoryLockFile::holder)
                 .toList();
         List<Running> running = holders.stream().map(Running::of).toList();
-        List<String> clusters = opened.catalogue().entries().stream()
+        List<String> clusters = opened.catalog().entries().stream()
                 .map(CatalogEntry::clusterId)
                 .filter(cluster -> pinned.isEmpty() || pinned.get().equals(cluster))
                 .distinct()
                 .toList();
         List<StaleCluster> stale =
-                limit.map(age -> stale(clusters, proven, age, now)).orElse(List.of());
+                limit.map(age -> stale(clusters, verifiedEntries, age, now)).orElse(List.of());
         boolean fresh = limit.isEmpty() || verified != null && stale.isEmpty();
         boolean drillFresh =
                 drillLimit.isEmpty() || drill != null && failed == null && drill.isWithin(drillLimit.get());
         Map<String, String> lost = lost(opened, clusters);
         List<CopyTargetStatus> copies = new ArrayList<>();
-        for (NamedRepository second :
+        for (NamedRepository copyTarget :
                 ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))) {
-            copies.add(copies(invocation, second, clusters, limit, now));
+            copies.add(copies(invocation, copyTarget, clusters, limit, now));
         }
         CommandReport report = CommandReport.of(
                         "BackupStatus",
@@ -178,23 +180,27 @@ final class BackupStatusCommand extends CtlCommand {
                                 lost,
                                 fresh,
                                 drillFresh))
-                .line("last backup     ", words(last))
+                .line("last backup     ", describe(last))
                 .line(
                         "last verified   ",
-                        fresh ? words(verified) : Cell.of(words(verified) + tooOld(stale, verified), TextStyle.BAD))
+                        fresh
+                                ? describe(verified)
+                                : Cell.of(describe(verified) + tooOldSuffix(stale, verified), TextStyle.BAD))
                 .line(
                         "last drill      ",
                         drillFresh || failed != null
-                                ? words(drill)
-                                : Cell.of(words(drill) + tooOld(List.of(), drill), TextStyle.BAD));
-        lost.forEach((id, why) -> report.line(
+                                ? describe(drill)
+                                : Cell.of(describe(drill) + tooOldSuffix(List.of(), drill), TextStyle.BAD));
+        lost.forEach((id, reason) -> report.line(
                 "unrestorable    ",
-                Cell.of(id + ": " + why + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
+                Cell.of(id + ": " + reason + ". Create a new backup: raftkvctl backup create", TextStyle.BAD)));
         copies.forEach(each -> report.line("copied to       ", each.words()));
         if (failed != null) {
             report.line(
                     "failed drill    ",
-                    Cell.of(words(new BackupAge(failed.id(), failed.atMillis(), failed.ageSeconds())), TextStyle.BAD),
+                    Cell.of(
+                            describe(new BackupAge(failed.id(), failed.atMillis(), failed.ageSeconds())),
+                            TextStyle.BAD),
                     ": " + failed.problem());
         }
         if (run != null) {
@@ -203,7 +209,7 @@ final class BackupStatusCommand extends CtlCommand {
                     BackupListReport.age(run.endedMillis(), now) + " ago, exit " + run.exitCode()
                             + (run.problem() == null ? "" : ": " + run.problem()));
         }
-        holders.forEach(holder -> report.line("running         ", holder.words(now)));
+        holders.forEach(holder -> report.line("running         ", holder.describe(now)));
         invocation.print(report);
         return fresh && drillFresh && lost.isEmpty() && copies.stream().allMatch(CopyTargetStatus::fresh)
                 ? ExitCode.OK
@@ -212,7 +218,7 @@ final class BackupStatusCommand extends CtlCommand {
 
     /** The next backup begins anew by itself, but until then an emergency finds less than the catalogue promises. */
     private static Map<String, String> lost(Repository repository, List<String> clusters) throws IOException {
-        Map<String, String> flaws = repository.flaws();
+        Map<String, String> flaws = repository.problems();
         Map<String, String> lost = new TreeMap<>();
         for (String cluster : clusters) {
             CatalogEntry.newest(repository.ofCluster(cluster))
@@ -226,30 +232,31 @@ final class BackupStatusCommand extends CtlCommand {
     /** What goes wrong there says nothing about the first repository. */
     private static CopyTargetStatus copies(
             Invocation invocation,
-            NamedRepository second,
+            NamedRepository copyTarget,
             List<String> clusters,
             Optional<Duration> limit,
             Instant now) {
         try {
-            List<CatalogEntry> proven = RepositoryOption.open(invocation, second).proven().stream()
-                    .filter(entry -> clusters.contains(entry.clusterId()))
-                    .toList();
-            boolean fresh =
-                    limit.isEmpty() || stale(clusters, proven, limit.get(), now).isEmpty();
-            return new CopyTargetStatus(second.name(), newest(proven, now), null, fresh);
+            List<CatalogEntry> verifiedEntries =
+                    RepositoryOption.open(invocation, copyTarget).verifiedEntries().stream()
+                            .filter(entry -> clusters.contains(entry.clusterId()))
+                            .toList();
+            boolean fresh = limit.isEmpty()
+                    || stale(clusters, verifiedEntries, limit.get(), now).isEmpty();
+            return new CopyTargetStatus(copyTarget.name(), newest(verifiedEntries, now), null, fresh);
         } catch (IOException | CtlException e) {
-            return new CopyTargetStatus(second.name(), null, ErrorMessages.of(e), limit.isEmpty());
+            return new CopyTargetStatus(copyTarget.name(), null, ErrorMessages.of(e), limit.isEmpty());
         }
     }
 
     /** Each cluster in the repository is judged: the backups of one say nothing about those of another. */
     private static List<StaleCluster> stale(
-            List<String> clusters, List<CatalogEntry> proven, Duration limit, Instant now) {
+            List<String> clusters, List<CatalogEntry> verifiedEntries, Duration limit, Instant now) {
         return clusters.stream()
                 .map(cluster -> new StaleCluster(
                         cluster,
                         newest(
-                                proven.stream()
+                                verifiedEntries.stream()
                                         .filter(entry -> entry.clusterId().equals(cluster))
                                         .toList(),
                                 now)))
@@ -259,11 +266,11 @@ final class BackupStatusCommand extends CtlCommand {
     }
 
     /** Names a cluster only if its verdict is not about the newest backup of all. */
-    private static String tooOld(List<StaleCluster> stale, BackupAge newest) {
+    private static String tooOldSuffix(List<StaleCluster> stale, BackupAge newest) {
         return (newest != null && newest.ageSeconds() < 0 ? "" : "  TOO OLD")
                 + stale.stream()
                         .filter(each -> !Objects.equals(each.lastVerified(), newest))
-                        .map(each -> "; cluster " + each.clusterId() + ": " + words(each.lastVerified()))
+                        .map(each -> "; cluster " + each.clusterId() + ": " + describe(each.lastVerified()))
                         .collect(Collectors.joining());
     }
 
@@ -290,26 +297,26 @@ final class BackupStatusCommand extends CtlCommand {
         if (drill == null || good != null && good.atMillis() >= drill.outcome().atMillis()) {
             return null;
         }
-        BackupAge point = point(drill, now);
+        BackupAge backupAge = point(drill, now);
         return new FailedDrill(
-                point.id(),
-                point.atMillis(),
-                point.ageSeconds(),
+                backupAge.id(),
+                backupAge.atMillis(),
+                backupAge.ageSeconds(),
                 drill.outcome().problem());
     }
 
     private static BackupAge point(String id, long millis, Instant now) {
         long age = Duration.between(Instant.ofEpochMilli(millis), now).toSeconds();
-        return new BackupAge(id, millis, age < 0 && age >= -CLOCKS_DIFFER_SECONDS ? 0 : age);
+        return new BackupAge(id, millis, age < 0 && age >= -MAX_CLOCK_SKEW_SECONDS ? 0 : age);
     }
 
-    private static String words(BackupAge point) {
-        if (point == null) {
+    private static String describe(BackupAge backupAge) {
+        if (backupAge == null) {
             return "never";
         }
-        return point.ageSeconds() < 0
-                ? "dated " + HumanDuration.of(Duration.ofSeconds(-point.ageSeconds())) + " in the future  " + point.id()
-                        + "  (a clock is or was wrong, so the backup's age is unknown)"
-                : HumanDuration.of(Duration.ofSeconds(point.ageSeconds())) + " ago  " + point.id();
+        return backupAge.ageSeconds() < 0
+                ? "dated " + HumanDuration.format(Duration.ofSeconds(-backupAge.ageSeconds())) + " in the future  "
+                        + backupAge.id() + "  (a clock is or was wrong, so the backup's age is unknown)"
+                : HumanDuration.format(Duration.ofSeconds(backupAge.ageSeconds())) + " ago  " + backupAge.id();
     }
 }

@@ -87,37 +87,39 @@ final class BackupVerifyCommand extends CtlCommand {
     }
 
     private boolean isInRepository() {
-        return what == null || what.equals(Repository.LATEST) || BackupId.isMeantBy(what) || repository.isGiven();
+        return what == null || what.equals(Repository.LATEST) || BackupId.isReference(what) || repository.isGiven();
     }
 
     private void verifyInRepository(Invocation invocation, String id) throws IOException {
         NamedRepository location = repository.location(invocation);
         Repository opened = RepositoryOption.open(invocation, location);
         CatalogEntry entry = opened.require(id);
-        CatalogEntry proven = entry;
-        try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::remark);
+        CatalogEntry verifiedEntry = entry;
+        try (RepositoryLock lock = opened.lockShared("backup verify", invocation.output()::warnUnlessQuiet);
                 StepProgress progress = new StepProgress(invocation.output())) {
             RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
-            for (CatalogEntry each : wanted(opened, entry)) {
-                keyFile.requireNeeded(location, each);
-                proven = readData
-                        ? proof.proveContents(
+            for (CatalogEntry each : backupsToVerify(opened, entry)) {
+                keyFile.requireEncryptedEntry(location, each);
+                verifiedEntry = readData
+                        ? proof.verifyContents(
                                 each, keyFile.key(invocation, location.keyFile()), progress.step(each.id()))
-                        : proof.proveBytes(each, progress.step(each.id()));
+                        : proof.verifyBytes(each, progress.step(each.id()));
             }
         }
-        invocation.print(BackupListReport.of(proven, CommandReport.of("BackupVerified", proven))
-                .name(proven.id()));
+        invocation.print(BackupListReport.of(verifiedEntry, CommandReport.of("BackupVerified", verifiedEntry))
+                .name(verifiedEntry.id()));
     }
 
     /**
      * Oldest first, so that the last one is the backup that was asked for. Known damage is checked again, not assumed.
      */
-    private List<CatalogEntry> wanted(Repository opened, CatalogEntry entry) throws IOException {
-        List<CatalogEntry> wanted = new ArrayList<>(List.of(entry));
-        while (chain && wanted.get(0).continues().isPresent() && wanted.size() <= BackupChainLimit.LENGTH_MAX) {
-            wanted.add(0, opened.require(wanted.get(0).parent()));
+    private List<CatalogEntry> backupsToVerify(Repository opened, CatalogEntry entry) throws IOException {
+        List<CatalogEntry> backupsToVerify = new ArrayList<>(List.of(entry));
+        while (chain
+                && backupsToVerify.get(0).parentId().isPresent()
+                && backupsToVerify.size() <= BackupChainLimit.LENGTH_MAX) {
+            backupsToVerify.add(0, opened.require(backupsToVerify.get(0).parent()));
         }
-        return wanted;
+        return backupsToVerify;
     }
 }

@@ -34,17 +34,17 @@ public final class CopyToOption {
      *
      * @throws io.raftkv.ctl.base.output.CtlException if the two repositories cannot have the same archives
      */
-    Optional<RepositoryIdentity> owner(Invocation invocation, NamedRepository first) throws IOException {
+    Optional<RepositoryIdentity> owner(Invocation invocation, NamedRepository primary) throws IOException {
         Optional<NamedRepository> target = target(invocation);
         if (target.isEmpty()) {
             return Optional.empty();
         }
-        NamedRepository there = target.get();
-        Repository from = RepositoryOption.open(invocation, first);
-        BackupCopyCommand.requireSameKey(first, from, there, RepositoryOption.open(invocation, there));
-        RepositoryIdentity owner = RepositoryOption.owner(invocation, there);
+        NamedRepository destination = target.get();
+        Repository from = RepositoryOption.open(invocation, primary);
+        BackupCopyCommand.requireSameKey(primary, from, destination, RepositoryOption.open(invocation, destination));
+        RepositoryIdentity owner = RepositoryOption.owner(invocation, destination);
         return Optional.of(new RepositoryIdentity(
-                owner.name(), RepositoryOption.lasting(invocation, there.address()), owner.named()));
+                owner.name(), RepositoryOption.selfContained(invocation, destination.address()), owner.named()));
     }
 
     /**
@@ -52,7 +52,7 @@ public final class CopyToOption {
      *
      * @param cluster options that name it
      * @param from the first repository, for later runs
-     * @param more options of the copy
+     * @param extraOptions options of the copy
      */
     List<List<String>> commands(
             Invocation invocation,
@@ -61,16 +61,16 @@ public final class CopyToOption {
             String from,
             RepositoryIdentity to,
             RetentionOptions keep,
-            List<String> more)
+            List<String> extraOptions)
             throws IOException {
         List<String> copy = new ArrayList<>(List.of(program, "backup", "copy"));
         copy.addAll(cluster);
         copy.addAll(List.of("--repo", from, "--to", to.address().text()));
-        copy.addAll(more);
-        copy.addAll(BackupScheduleInstallCommand.UNATTENDED);
+        copy.addAll(extraOptions);
+        copy.addAll(BackupScheduleInstallCommand.UNATTENDED_FLAGS);
         List<List<String>> commands = new ArrayList<>(List.of(copy));
         if (keep.isGiven()) {
-            commands.add(keep.command(
+            commands.add(keep.pruneCommand(
                     invocation, program, cluster, new NamedRepository(to.name(), to.address(), Optional.empty())));
         }
         return commands;

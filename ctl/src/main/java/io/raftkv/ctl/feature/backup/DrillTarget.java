@@ -42,14 +42,14 @@ final class DrillTarget {
 
     private final List<Path> archives;
     private final Optional<BackupKey> key;
-    private final Optional<Cataloged> catalogued;
+    private final Optional<Cataloged> cataloged;
 
     private record Cataloged(Repository repository, RepositoryIdentity owner, BackupChain chain) {}
 
-    private DrillTarget(List<Path> archives, Optional<BackupKey> key, Optional<Cataloged> catalogued) {
+    private DrillTarget(List<Path> archives, Optional<BackupKey> key, Optional<Cataloged> cataloged) {
         this.archives = List.copyOf(archives);
         this.key = key;
-        this.catalogued = catalogued;
+        this.cataloged = cataloged;
     }
 
     /** An archive outside any repository: its result is only shown, not recorded. */
@@ -67,7 +67,7 @@ final class DrillTarget {
      * @param id {@code latest} is the newest that can be restored, as far as the catalogue knows
      * @param cluster whose backups {@code latest} is about; empty for all
      */
-    static DrillTarget catalogued(
+    static DrillTarget cataloged(
             Repository repository,
             RepositoryIdentity owner,
             String id,
@@ -75,39 +75,37 @@ final class DrillTarget {
             Optional<BackupKey> key,
             Output output)
             throws IOException {
-        CatalogEntry asked = id.equals(Repository.LATEST) && cluster.isPresent()
+        CatalogEntry requested = id.equals(Repository.LATEST) && cluster.isPresent()
                 ? repository.requireLatest(cluster.get())
                 : repository.require(id);
-        BackupChains chains = BackupChains.of(repository.present().stream()
-                .filter(entry -> entry.clusterId().equals(asked.clusterId()))
+        BackupChains chains = BackupChains.of(repository.availableEntries().stream()
+                .filter(entry -> entry.clusterId().equals(requested.clusterId()))
                 .toList());
-        Optional<BackupChain> chain = id.equals(Repository.LATEST) ? chains.newest() : chains.chain(asked.id());
-        String flaw = chains.flaw(asked.id()).orElse("its archive is missing, or its size has changed");
-        BackupChain found = chain.orElseThrow(() -> new CtlException(
+        Optional<BackupChain> chain = id.equals(Repository.LATEST) ? chains.newest() : chains.chain(requested.id());
+        String flaw = chains.problem(requested.id()).orElse("its archive is missing, or its size has changed");
+        BackupChain selected = chain.orElseThrow(() -> new CtlException(
                 ExitCode.DAMAGED,
-                asked.id() + " cannot be restored: " + flaw,
+                requested.id() + " cannot be restored: " + flaw,
                 "raftkvctl repo check --repo " + repository.location()));
-        if (!found.end().id().equals(asked.id())) {
-            output.warn(asked.id() + " cannot be restored: " + flaw + "; "
-                    + found.end().id() + " is used instead");
+        if (!selected.end().id().equals(requested.id())) {
+            output.warn(requested.id() + " cannot be restored: " + flaw + "; "
+                    + selected.end().id() + " is used instead");
         }
         List<Path> archives = new ArrayList<>();
-        for (CatalogEntry entry : found.archives()) {
+        for (CatalogEntry entry : selected.archives()) {
             archives.add(repository.file(entry));
         }
-        return new DrillTarget(archives, key, Optional.of(new Cataloged(repository, owner, found)));
+        return new DrillTarget(archives, key, Optional.of(new Cataloged(repository, owner, selected)));
     }
 
     /** The id of a backup, or a path. */
     String name() {
-        return catalogued
-                .map(known -> known.chain().end().id())
-                .orElse(archive().toString());
+        return cataloged.map(known -> known.chain().end().id()).orElse(archive().toString());
     }
 
     /** What the catalogue says of the archives, oldest first. */
     List<CatalogEntry> entries() {
-        return catalogued.map(known -> known.chain().archives()).orElse(List.of());
+        return cataloged.map(known -> known.chain().archives()).orElse(List.of());
     }
 
     /** Its own, where it continues others. */
@@ -121,28 +119,27 @@ final class DrillTarget {
 
     /** Bytes that a restore writes; 0 where that is only known once the archive was read. */
     long contentBytes() {
-        return catalogued.stream()
+        return cataloged.stream()
                 .flatMap(known -> known.chain().archives().stream())
                 .mapToLong(CatalogEntry::contentBytes)
                 .sum();
     }
 
     /** While this is open, nobody deletes the archive. */
-    Closeable kept(Output output) throws IOException {
-        if (catalogued.isEmpty()) {
+    Closeable lockAgainstDeletion(Output output) throws IOException {
+        if (cataloged.isEmpty()) {
             return () -> {};
         }
-        RepositoryLock lock = catalogued.get().repository().lockShared("backup drill", output::remark);
+        RepositoryLock lock = cataloged.get().repository().lockShared("backup drill", output::warnUnlessQuiet);
         return lock::close;
     }
 
     /** Every byte of what a restore needs is read. */
-    RestorePoint verified(BackupProgress progress) throws IOException {
+    RestorePoint verify(BackupProgress progress) throws IOException {
         try {
             for (CatalogEntry entry : entries()) {
                 if (entry.keyId() != null) {
-                    BackupVerifier.requireEncrypted(
-                            catalogued.get().repository().file(entry));
+                    BackupVerifier.requireEncrypted(cataloged.get().repository().file(entry));
                 }
             }
             return new RestorePointSearch(new LocalDisk(), key).find(archives, RestoreTarget.LATEST, progress);
@@ -155,41 +152,41 @@ final class DrillTarget {
         }
     }
 
-    void succeeded(Output output) throws IOException {
+    void recordSuccess(Output output) throws IOException {
         record(name(), BackupCheckResult.good(System.currentTimeMillis(), VerificationLevel.RESTORED), output);
     }
 
     /** What came back is not what it should be. */
-    void failed(String problem, Output output) throws IOException {
+    void recordFailure(String problem, Output output) throws IOException {
         record(name(), BackupCheckResult.bad(System.currentTimeMillis(), VerificationLevel.RESTORED, problem), output);
     }
 
     /** One of the archives is damaged: it is marked as such, so that no further backup continues it. */
-    void failed(BackupInvalidException damage, Output output) throws IOException {
+    void recordFailure(BackupInvalidException damage, Output output) throws IOException {
         if (!(damage instanceof BackupUnreadableException)) {
-            failed(damage.reason(), output);
+            recordFailure(damage.reason(), output);
         }
         int at = archives.indexOf(damage.archive());
-        if (catalogued.isPresent() && at >= 0) {
-            String id = catalogued.get().chain().archives().get(at).id();
+        if (cataloged.isPresent() && at >= 0) {
+            String id = cataloged.get().chain().archives().get(at).id();
             record(id, BackupCheckResult.of(damage, VerificationLevel.CONTENTS, System.currentTimeMillis()), output);
         }
     }
 
-    private void record(String id, BackupCheckResult outcome, Output output) throws IOException {
-        if (catalogued.isPresent()) {
-            Repository repository = catalogued.get().repository();
-            try (RepositoryLock lock = patientLock(repository, output)) {
-                repository.record(lock, id, outcome);
+    private void record(String id, BackupCheckResult backupCheckResult, Output output) throws IOException {
+        if (cataloged.isPresent()) {
+            Repository repository = cataloged.get().repository();
+            try (RepositoryLock lock = awaitLock(repository, output)) {
+                repository.record(lock, id, backupCheckResult);
             }
         }
     }
 
-    private static RepositoryLock patientLock(Repository repository, Output output) throws IOException {
+    private static RepositoryLock awaitLock(Repository repository, Output output) throws IOException {
         long deadlineNanos = System.nanoTime() + LOCK_WAIT.toNanos();
         while (true) {
             try {
-                return repository.lockShared("backup drill", output::remark);
+                return repository.lockShared("backup drill", output::warnUnlessQuiet);
             } catch (CtlException e) {
                 if (e.exitCode() != ExitCode.LOCKED || System.nanoTime() - deadlineNanos > 0) {
                     throw e;
@@ -205,20 +202,20 @@ final class DrillTarget {
     }
 
     /** @param cluster name of the cluster, as its dashboards know it */
-    void measure(Path directory, String cluster, ExitCode code, long tookMillis) throws IOException {
-        if (catalogued.isEmpty()) {
+    void writeMetrics(Path directory, String cluster, ExitCode code, long elapsedMillis) throws IOException {
+        if (cataloged.isEmpty()) {
             return;
         }
-        RepositoryIdentity owner = catalogued.get().owner();
+        RepositoryIdentity owner = cataloged.get().owner();
         BackupMetricsFile runs = BackupMetricsFile.ofDrills(new LocalDisk(), directory, cluster, owner);
         if (code == ExitCode.OK) {
-            runs.endedWell(BackupMetricKind.DRILL, tookMillis);
-            Cataloged drilled = catalogued.get();
+            runs.recordSuccess(BackupMetricKind.DRILL, elapsedMillis);
+            Cataloged drilled = cataloged.get();
             BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner)
-                    .drilled(
+                    .recordDrill(
                             drilled.repository().ofCluster(drilled.chain().end().clusterId()));
         } else {
-            runs.failed(BackupMetricKind.DRILL, code.value());
+            runs.recordFailure(BackupMetricKind.DRILL, code.value());
         }
     }
 }

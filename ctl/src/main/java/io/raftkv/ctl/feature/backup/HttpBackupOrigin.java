@@ -19,19 +19,21 @@ final class HttpBackupOrigin implements BackupOrigin {
 
     private final List<BackupSourceAgent> sources;
     private final BackupTransferOptions terms;
-    private final Consumer<BackupSourceAgent> chosen;
+    private final Consumer<BackupSourceAgent> onSourceSelected;
     private int attempts;
 
     /**
      * @param sources in the order in which to try them
-     * @param chosen hears which one is used, before anything is asked of it
+     * @param onSourceSelected hears which one is used, before anything is asked of it
      */
     public HttpBackupOrigin(
-            List<BackupSourceAgent> sources, BackupTransferOptions terms, Consumer<BackupSourceAgent> chosen) {
+            List<BackupSourceAgent> sources,
+            BackupTransferOptions terms,
+            Consumer<BackupSourceAgent> onSourceSelected) {
         Check.argument(!sources.isEmpty(), "no node to take the backup from");
         this.sources = List.copyOf(sources);
         this.terms = terms;
-        this.chosen = chosen;
+        this.onSourceSelected = onSourceSelected;
     }
 
     @Override
@@ -40,7 +42,7 @@ final class HttpBackupOrigin implements BackupOrigin {
     }
 
     @Override
-    public BackupContent prepareAfter(Continuation parent) throws IOException {
+    public BackupContent prepareIncremental(Continuation parent) throws IOException {
         try {
             return content(open(Optional.of(parent)));
         } catch (CtlException e) {
@@ -65,8 +67,8 @@ final class HttpBackupOrigin implements BackupOrigin {
             }
 
             @Override
-            public void requireArrived(String sha256) throws BackupTransferException {
-                stream.requireArrived(sha256);
+            public void verifyReceived(String sha256) throws BackupTransferException {
+                stream.verifyChecksum(sha256);
             }
         };
     }
@@ -76,7 +78,7 @@ final class HttpBackupOrigin implements BackupOrigin {
         for (int tried = 1; ; tried++) {
             BackupSourceAgent source = sources.get(attempts % sources.size());
             attempts++;
-            chosen.accept(source);
+            onSourceSelected.accept(source);
             try {
                 return source.agent().backup(terms, parent);
             } catch (CtlException e) {

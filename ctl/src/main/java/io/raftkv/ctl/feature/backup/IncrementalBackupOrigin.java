@@ -9,31 +9,31 @@ import java.util.function.Consumer;
 final class IncrementalBackupOrigin implements BackupOrigin {
     private final BackupOrigin origin;
     private final Continuation parent;
-    private final Consumer<String> fullInstead;
+    private final Consumer<String> onFullFallback;
     private boolean refused;
 
-    /** @param fullInstead hears why it is everything */
-    public IncrementalBackupOrigin(BackupOrigin origin, Continuation parent, Consumer<String> fullInstead) {
+    /** @param onFullFallback hears why it is everything */
+    public IncrementalBackupOrigin(BackupOrigin origin, Continuation parent, Consumer<String> onFullFallback) {
         this.origin = origin;
         this.parent = parent;
-        this.fullInstead = fullInstead;
+        this.onFullFallback = onFullFallback;
     }
 
     @Override
     public BackupContent prepare() throws IOException {
         if (!refused) {
             try {
-                return prepareAfter(parent);
+                return prepareIncremental(parent);
             } catch (ContinuationRefusedException e) {
                 refused = true;
-                fullInstead.accept(e.getMessage());
+                onFullFallback.accept(e.getMessage());
             }
         }
         return origin.prepare();
     }
 
     @Override
-    public BackupContent prepareAfter(Continuation other) throws IOException {
-        return origin.prepareAfter(other);
+    public BackupContent prepareIncremental(Continuation other) throws IOException {
+        return origin.prepareIncremental(other);
     }
 }

@@ -58,7 +58,9 @@ final class IncrementalOptions {
                     fullAt != null
                             ? BackupChainLimit.fullAt(LocalTime.parse(fullAt), ZoneId.systemDefault())
                             : new BackupChainLimit(
-                                    fullEvery == null ? BackupChainLimit.FULL_EVERY : HumanDuration.parse(fullEvery)));
+                                    fullEvery == null
+                                            ? BackupChainLimit.DEFAULT_FULL_INTERVAL
+                                            : HumanDuration.parse(fullEvery)));
         } catch (DateTimeParseException e) {
             throw new CtlException(
                     ExitCode.USAGE, "--full-at: '" + fullAt + "' is not a time of day such as 02:30", null, e);

@@ -20,12 +20,12 @@ final class MetricsDirOption {
         void writeInto(Path directory) throws IOException;
     }
 
-    void leave(Output output, MetricsWriter figures) {
+    void write(Output output, MetricsWriter writer) {
         if (directory == null) {
             return;
         }
         try {
-            figures.writeInto(directory);
+            writer.writeInto(directory);
         } catch (IOException | RuntimeException e) {
             output.warn("--metrics-dir: the metrics were not written: " + ErrorMessages.of(e));
         }

@@ -34,7 +34,7 @@ final class OfflineBackupOrigin implements BackupOrigin {
      */
     public OfflineBackupOrigin(
             OfflineAgentRunner agent, String directory, boolean wholeLog, Optional<String> workDirectory) {
-        this.agent = agent.throwaway();
+        this.agent = agent.exitWithParent();
         this.directory = directory;
         this.options = new ArrayList<>(wholeLog ? List.of("--whole-log") : List.of());
         workDirectory.ifPresent(path -> options.add("--work-dir=" + path));
@@ -45,13 +45,13 @@ final class OfflineBackupOrigin implements BackupOrigin {
      *
      * @throws CtlException {@link ExitCode#LOCKED} while an agent uses the directory
      */
-    public Preview choose() {
-        StringBuilder answer = new StringBuilder();
+    public Preview preview() {
+        StringBuilder stdout = new StringBuilder();
         agent.run(
                 arguments("--dry-run", "-o", "json"),
-                line -> answer.append(line).append('\n'));
+                line -> stdout.append(line).append('\n'));
         try {
-            return Json.mapper().readValue(answer.toString(), Preview.class);
+            return Json.mapper().readValue(stdout.toString(), Preview.class);
         } catch (JsonProcessingException e) {
             throw new CtlException(
                     ExitCode.FAILURE,
@@ -71,7 +71,7 @@ final class OfflineBackupOrigin implements BackupOrigin {
 
     @Override
     public BackupContent prepare() {
-        long sizeBytes = choose().sizeBytes();
+        long sizeBytes = preview().sizeBytes();
         return new BackupContent() {
             @Override
             public long sizeBytes() {
@@ -88,7 +88,7 @@ final class OfflineBackupOrigin implements BackupOrigin {
 
     /** A stopped node always gets a full backup: perhaps no other node is left that could continue a chain. */
     @Override
-    public BackupContent prepareAfter(Continuation parent) throws ContinuationRefusedException {
+    public BackupContent prepareIncremental(Continuation parent) throws ContinuationRefusedException {
         throw new ContinuationRefusedException("a backup of a stopped node is always a full backup", null);
     }
 }

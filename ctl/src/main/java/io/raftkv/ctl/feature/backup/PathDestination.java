@@ -27,7 +27,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     static PathDestination of(Path given, Optional<BackupKey> key, Output output) {
         Path path = given.toAbsolutePath().normalize();
         if (Files.isDirectory(path)) {
-            String name = BackupWriter.topName(Clock.systemUTC().instant());
+            String name = BackupWriter.rootDirectoryName(Clock.systemUTC().instant());
             return new PathDestination(path.resolve(name + (key.isPresent() ? ".tar.gz.enc" : ".tar.gz")), key, output);
         }
         if (!Files.isDirectory(path.getParent())) {
@@ -37,12 +37,12 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     }
 
     @Override
-    public String words() {
+    public String description() {
         return archive.toString();
     }
 
     @Override
-    public boolean replaces() {
+    public boolean replacesExisting() {
         return Files.exists(archive);
     }
 
@@ -50,11 +50,11 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     public void requireReady() throws IOException {
         Path directory = archive.getParent();
         BackupDirectories.requireWritable(directory);
-        DirectoryStorage around = DirectoryStorage.of(directory, output::warn);
-        if (!Repository.isIn(around)) {
+        DirectoryStorage parentStorage = DirectoryStorage.of(directory, output::warn);
+        if (!Repository.existsIn(parentStorage)) {
             return;
         }
-        if (key.isEmpty() && Repository.open(around).marker().keyId() != null) {
+        if (key.isEmpty() && Repository.open(parentStorage).marker().keyId() != null) {
             throw new CtlException(
                     ExitCode.USAGE,
                     directory + " is an encrypted repository, and this file would not be encrypted",
@@ -66,7 +66,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
     }
 
     @Override
-    public CommandReport make(
+    public CommandReport create(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException {
         LocalDisk disk = new LocalDisk();
@@ -74,7 +74,7 @@ record PathDestination(Path archive, Optional<BackupKey> key, Output output) imp
         try (StagedArchive unfinished = StagedArchive.of(disk, archive)) {
             BackupResult result = procedure.run(origin, unfinished.file(), progress::step);
             unfinished.publish();
-            if (key.isEmpty() && ArchivePermissions.is(archive, archive.getParent())) {
+            if (key.isEmpty() && ArchivePermissions.isReadableByOthers(archive, archive.getParent())) {
                 output.warn(ArchivePermissions.warning(archive.toString()));
             }
             return BackupReport.created(archive, result, node.get());

@@ -84,7 +84,7 @@ final class RepoCheckCommand extends CtlCommand {
             if (lockFor.isEmpty()) {
                 return null;
             }
-            Optional<CatalogEntry> latest = opened.catalogue().latest();
+            Optional<CatalogEntry> latest = opened.catalog().latest();
             Instant until = latest.isEmpty()
                     ? null
                     : opened.lockedUntil(List.of(latest.get())).get(latest.get().id());
@@ -95,7 +95,7 @@ final class RepoCheckCommand extends CtlCommand {
         }
 
         String words() {
-            return "each backup is locked for " + HumanDuration.of(Duration.ofMillis(lockForMillis))
+            return "each backup is locked for " + HumanDuration.format(Duration.ofMillis(lockForMillis))
                     + (latestUntil == null ? "" : "; " + latest + " until " + latestUntil);
         }
     }
@@ -105,35 +105,35 @@ final class RepoCheckCommand extends CtlCommand {
         NamedRepository location = repository.location(invocation);
         Repository opened = rebuild && !change.dryRun()
                 ? Repository.openOrRepair(
-                        RepositoryOption.storage(invocation, location.address()), invocation.output()::remark)
+                        RepositoryOption.storage(invocation, location.address()), invocation.output()::warnUnlessQuiet)
                 : RepositoryOption.open(invocation, location);
         Optional<BackupKey> key = readData || rebuild ? keyFile.key(invocation, location.keyFile()) : Optional.empty();
-        List<CheckFinding> found;
+        List<CheckFinding> findings;
         int backups;
-        ObjectLockStatus locks;
+        ObjectLockStatus objectLockStatus;
         try (RepositoryLock lock = rebuild
-                ? opened.lockAlone("repo check --rebuild", invocation.output()::remark)
-                : opened.lockShared("repo check", invocation.output()::remark)) {
+                ? opened.lockExclusive("repo check --rebuild", invocation.output()::warnUnlessQuiet)
+                : opened.lockShared("repo check", invocation.output()::warnUnlessQuiet)) {
             if (readData) {
-                readAll(invocation, opened, lock, key, location);
+                verifyAll(invocation, opened, lock, key, location);
             }
             List<RepositoryIssue> differences = new RepositoryCheck(opened).run();
-            if (rebuild && !mayRebuild(invocation, opened, differences)) {
+            if (rebuild && !confirmRebuild(invocation, opened, differences)) {
                 return ExitCode.OK;
             }
-            found = rebuild
+            findings = rebuild
                     ? repaired(invocation, opened, lock, key, location.isEncrypted(), differences)
-                    : told(differences);
-            backups = opened.catalogue().entries().size();
-            locks = ObjectLockStatus.of(opened);
+                    : toFindings(differences);
+            backups = opened.catalog().entries().size();
+            objectLockStatus = ObjectLockStatus.of(opened);
         }
-        invocation.print(report(opened, backups, found, locks));
-        boolean open = found.stream().anyMatch(each -> each.problem() && !each.repaired());
-        return open ? ExitCode.DAMAGED : ExitCode.OK;
+        invocation.print(report(opened, backups, findings, objectLockStatus));
+        boolean unresolved = findings.stream().anyMatch(each -> each.problem() && !each.repaired());
+        return unresolved ? ExitCode.DAMAGED : ExitCode.OK;
     }
 
     /** What is damaged is in the catalogue afterwards, and so among the differences. */
-    private void readAll(
+    private void verifyAll(
             Invocation invocation,
             Repository opened,
             RepositoryLock lock,
@@ -141,17 +141,17 @@ final class RepoCheckCommand extends CtlCommand {
             NamedRepository location)
             throws IOException {
         RepositoryVerifier proof = new RepositoryVerifier(opened, lock, new LocalDisk(), Clock.systemUTC());
-        for (CatalogEntry entry : opened.catalogue().entries()) {
-            keyFile.requireNeeded(location, entry);
+        for (CatalogEntry entry : opened.catalog().entries()) {
+            keyFile.requireEncryptedEntry(location, entry);
             try (StepProgress progress = new StepProgress(invocation.output())) {
-                proof.proveContents(entry, key, progress.step(entry.id()));
+                proof.verifyContents(entry, key, progress.step(entry.id()));
             } catch (BackupInvalidException e) {
                 invocation.warn(e.getMessage());
             }
         }
     }
 
-    private boolean mayRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
+    private boolean confirmRebuild(Invocation invocation, Repository opened, List<RepositoryIssue> differences)
             throws IOException {
         if (differences.stream().noneMatch(each -> each.kind().isProblem())) {
             return true;
@@ -160,18 +160,18 @@ final class RepoCheckCommand extends CtlCommand {
                 "Rebuild the catalog of " + opened.location() + " from its archives",
                 differences.stream()
                         .filter(each -> each.kind().isProblem())
-                        .map(each -> each.name() + ": " + each.kind().words())
+                        .map(each -> each.name() + ": " + each.kind().description())
                         .toList(),
                 List.of("archives are read but not changed; entries without an archive are removed"));
-        return new Confirmation(invocation, change).permits(plan, null);
+        return new Confirmation(invocation, change).confirm(plan, null);
     }
 
-    private static List<CheckFinding> told(List<RepositoryIssue> differences) {
+    private static List<CheckFinding> toFindings(List<RepositoryIssue> differences) {
         return differences.stream()
                 .map(each -> new CheckFinding(
                         each.kind().name(),
                         each.name(),
-                        each.kind().words(),
+                        each.kind().description(),
                         each.kind().isProblem(),
                         false))
                 .toList();
@@ -186,11 +186,11 @@ final class RepoCheckCommand extends CtlCommand {
             List<RepositoryIssue> differences)
             throws IOException {
         CatalogRebuilder repairs = new CatalogRebuilder(opened, lock, new LocalDisk(), Clock.systemUTC(), encrypted);
-        List<CheckFinding> found = new ArrayList<>();
+        List<CheckFinding> findings = new ArrayList<>();
         for (RepositoryIssue each : differences) {
             try (StepProgress progress = new StepProgress(invocation.output())) {
                 CatalogRepairResult repair = repairs.repair(each, key, () -> progress.step(each.name()));
-                found.add(new CheckFinding(
+                findings.add(new CheckFinding(
                         each.kind().name(),
                         each.name(),
                         repair.words(),
@@ -198,14 +198,14 @@ final class RepoCheckCommand extends CtlCommand {
                         repair.repaired()));
             }
         }
-        return found;
+        return findings;
     }
 
     private static CommandReport report(
-            Repository opened, int backups, List<CheckFinding> found, ObjectLockStatus locks) {
-        CommandReport report =
-                CommandReport.of("RepositoryChecked", new Checked(opened.location(), backups, found, locks));
-        for (CheckFinding each : found) {
+            Repository opened, int backups, List<CheckFinding> findings, ObjectLockStatus objectLockStatus) {
+        CommandReport report = CommandReport.of(
+                "RepositoryChecked", new Checked(opened.location(), backups, findings, objectLockStatus));
+        for (CheckFinding each : findings) {
             TextStyle style = each.repaired() ? TextStyle.GOOD : each.problem() ? TextStyle.BAD : TextStyle.FAINT;
             report.line(
                     Cell.of(each.repaired() ? "✓ " : each.problem() ? "✗ " : "- ", style),
@@ -213,16 +213,16 @@ final class RepoCheckCommand extends CtlCommand {
                     "  ",
                     each.words());
         }
-        if (locks != null) {
-            report.line(locks.words());
+        if (objectLockStatus != null) {
+            report.line(objectLockStatus.words());
         }
-        long open = found.stream()
+        long unresolved = findings.stream()
                 .filter(each -> each.problem() && !each.repaired())
                 .count();
         return report.line(
                         backups,
                         backups == 1 ? " backup, " : " backups, ",
-                        open == 0 ? "no problems" : open + (open == 1 ? " problem" : " problems"))
-                .names(found.stream().map(CheckFinding::name).toList());
+                        unresolved == 0 ? "no problems" : unresolved + (unresolved == 1 ? " problem" : " problems"))
+                .names(findings.stream().map(CheckFinding::name).toList());
     }
 }

@@ -94,25 +94,27 @@ public final class RepoCommand extends GroupCommand {
             NamedRepository named = name == null ? null : named(address, keyPath);
             boolean newKey = keyPath.isPresent() && !Files.exists(keyPath.get());
             Optional<BackupKey> key = keyPath.isEmpty() ? Optional.empty() : Optional.of(key(keyPath.get()));
-            Repository made = Repository.init(
+            Repository created = Repository.init(
                     RepositoryOption.storage(invocation, address), key.map(BackupKey::id), lock, Instant.now());
             if (named != null) {
                 ContextFile file = invocation.contextStore().writable();
                 file.with(named).save();
             }
-            String id = made.marker().repositoryId();
+            String id = created.marker().repositoryId();
             CommandReport report = CommandReport.of(
                             "RepositoryInitialised",
                             new Initialized(
                                     address.text(),
                                     id,
                                     name,
-                                    made.marker().keyId(),
-                                    made.marker().lockForMillis()))
+                                    created.marker().keyId(),
+                                    created.marker().lockForMillis()))
                     .line("repository ", id, " in ", address.text(), name == null ? "" : ", named " + name)
                     .name(name == null ? address.text() : name);
             lock.ifPresent(time -> report.line(
-                    "each backup is locked for ", HumanDuration.of(time), " and cannot be deleted during that time"));
+                    "each backup is locked for ",
+                    HumanDuration.format(time),
+                    " and cannot be deleted during that time"));
             invocation.print(report);
             if (newKey) {
                 invocation.warn("the only copy of the new key is in " + keyPath.get()
@@ -135,7 +137,7 @@ public final class RepoCommand extends GroupCommand {
             if (time.isZero() || time.compareTo(LOCK_MAX) > 0) {
                 throw new CtlException(
                         ExitCode.USAGE,
-                        "--lock-for " + lockFor + " is not between 1s and " + HumanDuration.of(LOCK_MAX)
+                        "--lock-for " + lockFor + " is not between 1s and " + HumanDuration.format(LOCK_MAX)
                                 + "; a lock cannot be shortened later",
                         "start with --lock-for 30d");
             }
@@ -206,27 +208,27 @@ public final class RepoCommand extends GroupCommand {
             }
             Plan plan = new Plan(
                     "Remove the locks on " + opened.location(),
-                    holders.stream().map(RepoUnlockCommand::words).toList(),
+                    holders.stream().map(RepoUnlockCommand::describe).toList(),
                     List.of("a holder that is still running stops before it adds or deletes a backup"));
-            if (!new Confirmation(invocation, change).permits(plan, null)) {
+            if (!new Confirmation(invocation, change).confirm(plan, null)) {
                 return ExitCode.OK;
             }
             List<RepositoryLockFile> removed = new ArrayList<>();
-            for (RepositoryLockFile held : holders) {
-                if (opened.removeLock(held)) {
-                    removed.add(held);
+            for (RepositoryLockFile repositoryLockFile : holders) {
+                if (opened.removeLock(repositoryLockFile)) {
+                    removed.add(repositoryLockFile);
                 }
             }
             CommandReport report = CommandReport.of("RepositoryUnlocked", new Unlocked(opened.location(), removed));
-            removed.forEach(held ->
-                    report.line("removed the lock held by ", held.holder().words(Instant.now())));
+            removed.forEach(repositoryLockFile -> report.line(
+                    "removed the lock held by ", repositoryLockFile.holder().describe(Instant.now())));
             invocation.print(report);
             return ExitCode.OK;
         }
 
-        private static String words(RepositoryLockFile held) {
-            return held.holder().words(Instant.now())
-                    + (held.stale() ? " (stale: the process is no longer running)" : "");
+        private static String describe(RepositoryLockFile repositoryLockFile) {
+            return repositoryLockFile.holder().describe(Instant.now())
+                    + (repositoryLockFile.stale() ? " (stale: the process is no longer running)" : "");
         }
     }
 }

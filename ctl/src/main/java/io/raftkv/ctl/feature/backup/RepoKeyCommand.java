@@ -27,19 +27,20 @@ import picocli.CommandLine.Parameters;
         subcommands = {RepoKeyShowCommand.class, RepoKeyCheckCommand.class})
 final class RepoKeyCommand extends GroupCommand {
     /** The id of the key that a repository needs. */
-    private static String neededBy(Invocation invocation, NamedRepository location) throws IOException {
-        String needed = RepositoryOption.open(invocation, location).marker().keyId();
-        if (needed == null) {
+    private static String requiredKeyId(Invocation invocation, NamedRepository location) throws IOException {
+        String expectedKeyId =
+                RepositoryOption.open(invocation, location).marker().keyId();
+        if (expectedKeyId == null) {
             throw new CtlException(ExitCode.NOT_FOUND, location.name() + " is not encrypted, so it needs no key");
         }
-        return needed;
+        return expectedKeyId;
     }
 
-    private static void require(String needed, NamedRepository location, BackupKey key, Object file) {
-        if (!key.id().equals(needed)) {
+    private static void requireMatchingKey(String expectedKeyId, NamedRepository location, BackupKey key, Object file) {
+        if (!key.id().equals(expectedKeyId)) {
             throw new CtlException(
                     ExitCode.KEY_NEEDED,
-                    file + " contains key " + key.id() + ", but " + location.name() + " requires key " + needed,
+                    file + " contains key " + key.id() + ", but " + location.name() + " requires key " + expectedKeyId,
                     "find another copy of the key; the backups cannot be restored without it");
         }
     }
@@ -66,20 +67,21 @@ final class RepoKeyCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             NamedRepository location = repository.location(invocation);
-            String needed = neededBy(invocation, location);
+            String expectedKeyId = requiredKeyId(invocation, location);
             BackupKey key = keyFile.key(invocation, location.keyFile())
                     .orElseThrow(() -> new CtlException(
                             ExitCode.KEY_NEEDED,
                             "no key file is configured for " + location.name(),
                             "--key-file FILE"));
-            require(needed, location, key, "the key file");
+            requireMatchingKey(expectedKeyId, location, key, "the key file");
             CommandReport report =
-                    CommandReport.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.forPaper()));
-            key.forPaper().lines().forEach(report::line);
+                    CommandReport.of("RepositoryKey", new ShownKey(location.name(), key.id(), key.toPaperFormat()));
+            key.toPaperFormat().lines().forEach(report::line);
             invocation.print(report.name(key.id()));
             invocation
                     .output()
-                    .remark("to verify a copy of the key: raftkvctl repo key check FILE --repo " + location.name());
+                    .warnUnlessQuiet(
+                            "to verify a copy of the key: raftkvctl repo key check FILE --repo " + location.name());
             return ExitCode.OK;
         }
     }
@@ -104,9 +106,9 @@ final class RepoKeyCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             NamedRepository location = repository.location(invocation);
-            String needed = neededBy(invocation, location);
-            require(needed, location, BackupKey.read(copy), copy);
-            invocation.print(CommandReport.of("RepositoryKeyChecked", new CheckedKey(location.name(), needed))
+            String expectedKeyId = requiredKeyId(invocation, location);
+            requireMatchingKey(expectedKeyId, location, BackupKey.read(copy), copy);
+            invocation.print(CommandReport.of("RepositoryKeyChecked", new CheckedKey(location.name(), expectedKeyId))
                     .line(Cell.of("✓ ", TextStyle.GOOD), copy, " can decrypt the backups in ", location.name()));
             return ExitCode.OK;
         }

@@ -32,11 +32,11 @@ final class RepositoryDestination implements BackupDestination {
     private final Repository repository;
     private final NamedRepository location;
     private final RepositoryIdentity owner;
-    private final KeySource source;
+    private final KeySource keySource;
     private final Optional<String> schedule;
     private final Output output;
     private Optional<BackupKey> key = Optional.empty();
-    private Optional<CatalogEntry> made = Optional.empty();
+    private Optional<CatalogEntry> createdEntry = Optional.empty();
 
     /** The key, as far as one is configured; its file may be gone, or open to others. */
     interface KeySource {
@@ -45,38 +45,38 @@ final class RepositoryDestination implements BackupDestination {
 
     /**
      * @param owner of its metrics
-     * @param source is asked once the run has begun, so that a bad key file counts as a run that failed
+     * @param keySource is asked once the run has begun, so that a bad key file counts as a run that failed
      * @param schedule that this is a run of, if it is one
      */
     RepositoryDestination(
             Repository repository,
             NamedRepository location,
             RepositoryIdentity owner,
-            KeySource source,
+            KeySource keySource,
             Optional<String> schedule,
             Output output) {
         this.repository = repository;
         this.location = location;
         this.owner = owner;
-        this.source = source;
+        this.keySource = keySource;
         this.schedule = schedule;
         this.output = output;
     }
 
     @Override
-    public String words() {
+    public String description() {
         return "repository " + repository.location();
     }
 
     @Override
-    public boolean replaces() {
+    public boolean replacesExisting() {
         return false;
     }
 
     @Override
     public void requireReady() throws IOException {
-        key = source.read();
-        keyInUse();
+        key = keySource.read();
+        encryptionKey();
         repository.directory().ifPresent(BackupDirectories::requireWritable);
     }
 
@@ -85,7 +85,7 @@ final class RepositoryDestination implements BackupDestination {
     }
 
     /** @throws BackupKeyException if it needs one that is not at hand */
-    private Optional<BackupKey> keyInUse() throws BackupKeyException {
+    private Optional<BackupKey> encryptionKey() throws BackupKeyException {
         if (!isEncrypted() && location.isEncrypted()) {
             throw new BackupKeyException("the context file names a key for " + repository.location()
                     + ", but its archives are not encrypted: create an encrypted repository with raftkvctl"
@@ -109,93 +109,99 @@ final class RepositoryDestination implements BackupDestination {
 
     /** Also a failure is recorded, where that is possible at all: what monitoring asks for is the last run. */
     @Override
-    public void ended(ExitCode code, Optional<String> problem) throws IOException {
+    public void recordOutcome(ExitCode code, Optional<String> problem) throws IOException {
         LastBackupRun run = new LastBackupRun(
                 System.currentTimeMillis(),
                 code.value(),
-                made.map(CatalogEntry::id).orElse(null),
+                createdEntry.map(CatalogEntry::id).orElse(null),
                 problem.orElse(null));
         repository.record(run);
     }
 
     @Override
-    public void measure(Path directory, String cluster, boolean incremental, ExitCode code, long tookMillis)
+    public void writeMetrics(Path directory, String cluster, boolean incremental, ExitCode code, long elapsedMillis)
             throws IOException {
-        BackupMetricKind asked = incremental ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
+        BackupMetricKind requestedKind = incremental ? BackupMetricKind.INCREMENTAL : BackupMetricKind.FULL;
         BackupMetricsFile file = BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner);
-        if (made.isPresent() && code == ExitCode.OK) {
-            file.succeeded(asked, repository.ofCluster(made.get().clusterId()), tookMillis);
+        if (createdEntry.isPresent() && code == ExitCode.OK) {
+            file.recordBackup(
+                    requestedKind, repository.ofCluster(createdEntry.get().clusterId()), elapsedMillis);
         } else {
-            file.failed(asked, code.value());
+            file.recordFailure(requestedKind, code.value());
         }
     }
 
     @Override
-    public void tellSchedules(Map<String, String> environment, String cluster) throws IOException {
-        if (made.isEmpty()) {
+    public void updateScheduleMetrics(Map<String, String> environment, String cluster) throws IOException {
+        if (createdEntry.isEmpty()) {
             return;
         }
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
-            for (Path directory : installed.metricsOf(owner)) {
+            for (Path directory : installed.metricsDirectoriesOf(owner)) {
                 BackupMetricsFile.ofBackups(new LocalDisk(), directory, cluster, owner)
-                        .madeByHand(repository.ofCluster(made.get().clusterId()));
+                        .recordManualBackup(
+                                repository.ofCluster(createdEntry.get().clusterId()));
             }
         }
     }
 
     @Override
-    public ParentBackupSelection parent(IncrementalRequest continuing) throws IOException {
+    public ParentBackupSelection parent(IncrementalRequest incrementalRequest) throws IOException {
         return ParentBackupSelection.of(
-                repository.present(), continuing.clusterId(), continuing.epoch(), continuing.limit(), Instant.now());
+                repository.availableEntries(),
+                incrementalRequest.clusterId(),
+                incrementalRequest.epoch(),
+                incrementalRequest.limit(),
+                Instant.now());
     }
 
     /** Chosen under the lock, so that it stays until the mark of the new backup names it. */
-    private Optional<CatalogEntry> chosen(Optional<IncrementalRequest> continuing) throws IOException {
+    private Optional<CatalogEntry> selectParent(Optional<IncrementalRequest> continuing) throws IOException {
         if (continuing.isEmpty()) {
             return Optional.empty();
         }
         ParentBackupSelection choice = parent(continuing.get());
         if (choice.parent().isEmpty()) {
-            fullInstead(choice.reason());
+            reportFullFallback(choice.reason());
         }
         return choice.parent();
     }
 
-    private void fullInstead(String reason) {
-        output.say("Creating a full backup: " + reason);
+    private void reportFullFallback(String reason) {
+        output.info("Creating a full backup: " + reason);
     }
 
-    private BackupOrigin after(Optional<CatalogEntry> parent, BackupOrigin origin) {
+    private BackupOrigin withParent(Optional<CatalogEntry> parent, BackupOrigin origin) {
         return parent.isEmpty()
                 ? origin
-                : new IncrementalBackupOrigin(origin, parent.get().continuation(), this::fullInstead);
+                : new IncrementalBackupOrigin(origin, parent.get().continuation(), this::reportFullFallback);
     }
 
     @Override
-    public CommandReport make(
+    public CommandReport create(
             BackupOrigin origin, Optional<IncrementalRequest> continuing, Supplier<String> node, StepProgress progress)
             throws IOException {
         Clock clock = Clock.systemUTC();
-        try (RepositoryLock lock = repository.lockToAdd("backup create", schedule, output::remark)) {
+        try (RepositoryLock lock = repository.lockToAdd("backup create", schedule, output::warnUnlessQuiet)) {
             repository.renewMarker(output::warn);
             repository
-                    .sweep(lock)
-                    .forEach(id ->
-                            output.remark(id + " was left unfinished by a terminated process and has been removed"));
-            Optional<CatalogEntry> parent = chosen(continuing);
+                    .cleanUpAbandoned(lock)
+                    .forEach(id -> output.warnUnlessQuiet(
+                            id + " was left unfinished by a terminated process and has been removed"));
+            Optional<CatalogEntry> parent = selectParent(continuing);
             try (IncomingBackup incoming =
                     repository.begin(lock, clock.instant(), isEncrypted(), parent.map(CatalogEntry::id))) {
-                BackupResult result = new BackupProcedure(new LocalDisk(), clock, keyInUse())
-                        .run(after(parent, origin), incoming.file(), progress::step);
+                BackupResult result = new BackupProcedure(new LocalDisk(), clock, encryptionKey())
+                        .run(withParent(parent, origin), incoming.file(), progress::step);
                 CatalogEntry entry = incoming.publish(
                         result.verified(),
                         incoming.stored(
                                 result.created().sizeBytes(),
                                 result.created().sha256(),
-                                keyInUse().map(BackupKey::id)),
+                                encryptionKey().map(BackupKey::id)),
                         clock.instant());
-                made = Optional.of(entry);
-                return BackupReport.catalogued(entry, node.get(), repository.whereabouts(entry));
+                createdEntry = Optional.of(entry);
+                return BackupReport.cataloged(entry, node.get(), repository.displayLocation(entry));
             }
         }
     }

@@ -69,28 +69,28 @@ final class RetentionOptions {
     /**
      * The clusters whose backups may go; empty for all of them.
      *
-     * @param unasked whether the plan is carried out without being confirmed
+     * @param unattended whether the plan is carried out without being confirmed
      * @throws CtlException if several clusters share the repository then, and nothing says which of them these
      *     rules are for
      */
-    Set<String> clusters(Invocation invocation, Repository repository, boolean unasked) throws IOException {
-        Set<String> named = new TreeSet<>();
-        clusterIds.forEach(id -> named.add(id.toString()));
-        if (named.isEmpty()) {
-            invocation.pinnedCluster().ifPresent(named::add);
+    Set<String> clusters(Invocation invocation, Repository repository, boolean unattended) throws IOException {
+        Set<String> selected = new TreeSet<>();
+        clusterIds.forEach(id -> selected.add(id.toString()));
+        if (selected.isEmpty()) {
+            invocation.pinnedCluster().ifPresent(selected::add);
         }
-        Set<String> there = new TreeSet<>();
-        repository.catalogue().entries().forEach(entry -> there.add(entry.clusterId()));
-        if (unasked && named.isEmpty() && there.size() > 1) {
+        Set<String> presentClusters = new TreeSet<>();
+        repository.catalog().entries().forEach(entry -> presentClusters.add(entry.clusterId()));
+        if (unattended && selected.isEmpty() && presentClusters.size() > 1) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    repository.location() + " has backups of " + there.size() + " clusters, "
-                            + String.join(", ", there)
+                    repository.location() + " has backups of " + presentClusters.size() + " clusters, "
+                            + String.join(", ", presentClusters)
                             + ", and no cluster was selected for pruning; nothing was deleted",
                     "--cluster-id UUID, or save the ID in the context: raftkvctl context add NAME"
                             + " --cluster-id UUID");
         }
-        return named;
+        return selected;
     }
 
     /**
@@ -98,18 +98,18 @@ final class RetentionOptions {
      *
      * @throws CtlException if it would be refused each time
      */
-    List<String> command(Invocation invocation, String program, List<String> cluster, NamedRepository repository)
+    List<String> pruneCommand(Invocation invocation, String program, List<String> cluster, NamedRepository repository)
             throws IOException {
         policy();
         clusters(invocation, RepositoryOption.open(invocation, repository), true);
-        List<String> words = new ArrayList<>(List.of(program, "backup", "prune"));
-        words.addAll(cluster);
-        words.addAll(List.of(
+        List<String> commandLine = new ArrayList<>(List.of(program, "backup", "prune"));
+        commandLine.addAll(cluster);
+        commandLine.addAll(List.of(
                 "--repo",
-                RepositoryOption.lasting(invocation, repository.address()).text()));
-        words.addAll(arguments());
-        words.addAll(List.of("--yes", "--quiet", "--no-input"));
-        return words;
+                RepositoryOption.selfContained(invocation, repository.address()).text()));
+        commandLine.addAll(arguments());
+        commandLine.addAll(List.of("--yes", "--quiet", "--no-input"));
+        return commandLine;
     }
 
     /** As they would be given again. */

@@ -10,7 +10,7 @@ final class ScheduleAccessDeniedException extends CtlException {
     private final String code;
 
     ScheduleAccessDeniedException(CtlException refusal) {
-        super(ExitCode.ACCESS_DENIED, refusal.getMessage(), ScheduleCredentials.AGAIN, refusal);
+        super(ExitCode.ACCESS_DENIED, refusal.getMessage(), ScheduleCredentials.REINSTALL_REMEDY, refusal);
         this.code = refusal.code();
     }
 

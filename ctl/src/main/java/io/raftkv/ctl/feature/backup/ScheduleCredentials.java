@@ -17,34 +17,35 @@ import java.util.Optional;
  * @param warning about the token of this command
  */
 record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<String> warning) {
-    static final ScheduleCredentials AS_GIVEN = new ScheduleCredentials(Optional.empty(), false, Optional.empty());
-    static final String AGAIN =
+    static final ScheduleCredentials CALLER_TOKEN = new ScheduleCredentials(Optional.empty(), false, Optional.empty());
+    static final String REINSTALL_REMEDY =
             "run raftkvctl backup schedule install again, with the same options, as an administrator"
                     + " (raftkvctl login --host NODE): the schedule then gets a dedicated token";
 
     /** @param token that it has, or would get */
     static ScheduleCredentials choose(Invocation invocation, ScheduleToken token) {
-        boolean given = invocation.givenOptions().givenTokenFile().isPresent();
-        if (!given && !token.isLost(invocation)) {
+        boolean tokenFileGiven = invocation.globalOptions().explicitTokenFile().isPresent();
+        if (!tokenFileGiven && !token.isUnusable(invocation)) {
             return new ScheduleCredentials(Optional.of(token), false, Optional.empty());
         }
         if (!invocation.hasToken()) {
-            return AS_GIVEN;
+            return CALLER_TOKEN;
         }
-        WhoAmIResponse who;
+        WhoAmIResponse identity;
         try {
-            who = invocation.client().whoAmI();
+            identity = invocation.client().whoAmI();
         } catch (CtlException e) {
             if (e instanceof AgentException refused && refused.errorCode() == ErrorCode.UNKNOWN_PATH) {
-                return without("agents of version 1.0 and 1.1 do not support backup tokens", given);
+                return withoutDedicatedToken(
+                        "agents of version 1.0 and 1.1 do not support backup tokens", tokenFileGiven);
             }
-            return given ? AS_GIVEN : without(e.getMessage(), false);
+            return tokenFileGiven ? CALLER_TOKEN : withoutDedicatedToken(e.getMessage(), false);
         }
-        if (who.isAnybody() || !who.isAdministrator()) {
-            return AS_GIVEN;
+        if (identity.isAnybody() || !identity.isAdministrator()) {
+            return CALLER_TOKEN;
         }
-        return given
-                ? warned("the schedule uses an administrator's token and will fail when that token"
+        return tokenFileGiven
+                ? withWarning("the schedule uses an administrator's token and will fail when that token"
                         + " expires. To give the schedule a dedicated token, run raftkvctl login and"
                         + " reinstall the schedule without --token-file")
                 : new ScheduleCredentials(Optional.of(token), true, Optional.empty());
@@ -52,35 +53,35 @@ record ScheduleCredentials(Optional<ScheduleToken> own, boolean isNew, Optional<
 
     /**
      * @param reason why it gets none of its own
-     * @param given whether the operator named a file
+     * @param tokenFileGiven whether the operator named a file
      */
-    static ScheduleCredentials without(String reason, boolean given) {
-        return warned("the schedule uses your token and will fail when that token expires. To give the schedule a"
-                + " dedicated token, reinstall it" + (given ? " without --token-file" : "")
+    static ScheduleCredentials withoutDedicatedToken(String reason, boolean tokenFileGiven) {
+        return withWarning("the schedule uses your token and will fail when that token expires. To give the schedule a"
+                + " dedicated token, reinstall it" + (tokenFileGiven ? " without --token-file" : "")
                 + " after resolving this problem: " + reason);
     }
 
-    private static ScheduleCredentials warned(String warning) {
+    private static ScheduleCredentials withWarning(String warning) {
         return new ScheduleCredentials(Optional.empty(), false, Optional.of(warning));
     }
 
     /** For a scheduled run: a schedule of an open cluster takes the token that its context gets when that is closed. */
-    static void warnOfLogin(Invocation invocation) {
+    static void warnIfAdminToken(Invocation invocation) {
         try {
-            if (invocation.givenOptions().givenTokenFile().isEmpty() && invocation.hasToken()) {
-                WhoAmIResponse who = invocation.client().whoAmI();
-                if (who.kind().equals("token") && who.isAdministrator()) {
-                    invocation.warn("this schedule uses the administrator's token " + who.name()
-                            + " and will fail when that token expires; " + AGAIN);
+            if (invocation.globalOptions().explicitTokenFile().isEmpty() && invocation.hasToken()) {
+                WhoAmIResponse identity = invocation.client().whoAmI();
+                if (identity.kind().equals("token") && identity.isAdministrator()) {
+                    invocation.warn("this schedule uses the administrator's token " + identity.name()
+                            + " and will fail when that token expires; " + REINSTALL_REMEDY);
                 }
             }
-        } catch (CtlException cannotTell) {
+        } catch (CtlException ignored) {
             // Agents of version 1.1 do not say, and have no tokens for backups either.
         }
     }
 
     /** Whether the cluster is who denied access, and not the repository. */
-    static boolean isRefused(Invocation invocation, CtlException failure) {
+    static boolean isDeniedByCluster(Invocation invocation, CtlException failure) {
         if (failure.exitCode() != ExitCode.ACCESS_DENIED) {
             return false;
         }

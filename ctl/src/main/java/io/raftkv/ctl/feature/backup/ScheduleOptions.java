@@ -44,7 +44,7 @@ final class ScheduleOptions {
     }
 
     /** Whether systemd has to be informed. */
-    boolean tellsSystemd() {
+    boolean notifiesSystemd() {
         return !cron && directory == null;
     }
 
@@ -52,10 +52,10 @@ final class ScheduleOptions {
         return directory(cron);
     }
 
-    private Path directory(boolean ofCron) {
+    private Path directory(boolean forCron) {
         return directory != null
                 ? directory.toAbsolutePath().normalize()
-                : ofCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
+                : forCron ? InstalledSchedules.CRON : InstalledSchedules.SYSTEMD;
     }
 
     RepositoryIdentity owner(Invocation invocation) {
@@ -70,35 +70,36 @@ final class ScheduleOptions {
      * How to name the schedule that the repository has in cron where systemd's was asked for, or the other way
      * round.
      */
-    Optional<String> otherKind(String verb, RepositoryIdentity owner) throws IOException {
+    Optional<String> otherSchedulerCommand(String verb, RepositoryIdentity owner) throws IOException {
         return new InstalledSchedules(directory(!cron), !cron).of(owner).isEmpty()
                 ? Optional.empty()
-                : Optional.of(command(verb, owner.given(), !cron));
+                : Optional.of(command(verb, owner.repoArgument(), !cron));
     }
 
     /** To be typed. */
-    String command(String verb, String repo, boolean ofCron) {
-        return "raftkvctl backup schedule " + verb + " --repo " + repo + (ofCron ? " --cron" : "")
+    String command(String verb, String repo, boolean forCron) {
+        return "raftkvctl backup schedule " + verb + " --repo " + repo + (forCron ? " --cron" : "")
                 + (directory == null ? "" : " --dir " + directory);
     }
 
-    CtlException none(String verb, RepositoryIdentity owner) throws IOException {
-        String install = verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.given() : null;
+    CtlException notFound(String verb, RepositoryIdentity owner) throws IOException {
+        String install =
+                verb.equals("show") ? "raftkvctl backup schedule install --repo " + owner.repoArgument() : null;
         return new CtlException(
                 ExitCode.NOT_FOUND,
-                "there is no schedule for " + owner.given() + " in " + directory(),
-                otherKind(verb, owner)
+                "there is no schedule for " + owner.repoArgument() + " in " + directory(),
+                otherSchedulerCommand(verb, owner)
                         .map(command -> "a schedule exists in " + directory(!cron) + ": " + command)
                         .orElse(install));
     }
 
     /** @param option that it was given with */
     String requireTime(Invocation invocation, String option, String when) {
-        Optional<String> flaw = cron
-                ? ScheduleExpressions.flawForCron(when)
-                : ScheduleExpressions.flawForSystemd(when, invocation.hosts().thisMachine());
-        if (flaw.isPresent()) {
-            throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + flaw.get());
+        Optional<String> problem = cron
+                ? ScheduleExpressions.validateCron(when)
+                : ScheduleExpressions.validateSystemd(when, invocation.hosts().thisMachine());
+        if (problem.isPresent()) {
+            throw new CtlException(ExitCode.USAGE, option + " '" + when + "' " + problem.get());
         }
         return when;
     }

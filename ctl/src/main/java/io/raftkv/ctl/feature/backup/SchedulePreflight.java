@@ -24,13 +24,13 @@ import java.util.Set;
  */
 record SchedulePreflight(Host machine, String user) {
     private static final String ROOT = "root";
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * With these, every later run would fail too. A cluster that does not answer now may do so at night, and has codes of
      * its own; a repository that the user may not read has none.
      */
-    private static final Set<Integer> LASTING = Set.of(
+    private static final Set<Integer> PERMANENT_FAILURES = Set.of(
             ExitCode.FAILURE.value(),
             126,
             127,
@@ -43,28 +43,28 @@ record SchedulePreflight(Host machine, String user) {
 
     /** @throws CtlException if there is no such program, or if the user cannot run the command */
     void run(List<String> command) {
-        run(command, LASTING);
+        run(command, PERMANENT_FAILURES);
     }
 
     /** The same, while its token is still to come: it need not be let in. */
     void runWithoutToken(List<String> command) {
-        Set<Integer> lasting = new HashSet<>(LASTING);
-        lasting.remove(ExitCode.ACCESS_DENIED.value());
-        run(command, lasting);
+        Set<Integer> permanentFailures = new HashSet<>(PERMANENT_FAILURES);
+        permanentFailures.remove(ExitCode.ACCESS_DENIED.value());
+        run(command, permanentFailures);
     }
 
-    private void run(List<String> command, Set<Integer> lasting) {
+    private void run(List<String> command, Set<Integer> permanentFailures) {
         requireProgram(command.get(0));
-        String me = System.getProperty("user.name");
+        String currentUser = System.getProperty("user.name");
         if (!machine.run(HostCommand.of("id", "-u", user)).isSuccess()) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no user " + user + " on this machine", "--user USER");
         }
-        if (!me.equals(user) && !me.equals(ROOT)) {
+        if (!currentUser.equals(user) && !currentUser.equals(ROOT)) {
             return; // only root can act as somebody else, and only root can install
         }
-        List<String> words = new ArrayList<>(command);
-        words.add("--dry-run");
-        attempt("a dry run of the backup", words, lasting);
+        List<String> commandLine = new ArrayList<>(command);
+        commandLine.add("--dry-run");
+        attempt("a dry run of the backup", commandLine, permanentFailures);
     }
 
     /**
@@ -72,10 +72,10 @@ record SchedulePreflight(Host machine, String user) {
      *
      * @param command after {@link #run}, which found out whether there is such a program and such a user
      */
-    void look(String... command) {
-        String me = System.getProperty("user.name");
-        if (me.equals(user) || me.equals(ROOT)) {
-            attempt("a read of the second repository", List.of(command), LASTING);
+    void runReadOnly(String... command) {
+        String currentUser = System.getProperty("user.name");
+        if (currentUser.equals(user) || currentUser.equals(ROOT)) {
+            attempt("a read of the second repository", List.of(command), PERMANENT_FAILURES);
         }
     }
 
@@ -104,23 +104,24 @@ record SchedulePreflight(Host machine, String user) {
         }
     }
 
-    private void attempt(String what, List<String> command, Set<Integer> lasting) {
-        List<String> words = new ArrayList<>();
+    private void attempt(String description, List<String> command, Set<Integer> permanentFailures) {
+        List<String> commandLine = new ArrayList<>();
         if (!System.getProperty("user.name").equals(user)) {
-            words.addAll(List.of("runuser", "-u", user, "--"));
+            commandLine.addAll(List.of("runuser", "-u", user, "--"));
         }
-        words.addAll(List.of("env", "-i", "PATH=" + BackupSchedule.SEARCHED));
-        words.addAll(command);
+        commandLine.addAll(List.of("env", "-i", "PATH=" + BackupSchedule.CRON_PATH));
+        commandLine.addAll(command);
         CommandOutcome outcome;
         try {
-            outcome = machine.run(HostCommand.of(words.toArray(String[]::new)).within(LONGEST));
-        } catch (HostException slow) {
+            outcome = machine.run(
+                    HostCommand.of(commandLine.toArray(String[]::new)).withTimeout(TIMEOUT));
+        } catch (HostException timedOut) {
             return; // it was started, and waits for a cluster that does not answer now
         }
-        if (lasting.contains(outcome.exitStatus())) {
+        if (permanentFailures.contains(outcome.exitStatus())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "the schedule would fail each time: as user " + user + ", " + what + " exited with code "
+                    "the schedule would fail each time: as user " + user + ", " + description + " exited with code "
                             + outcome.exitStatus() + ": " + outcome.errors().strip(),
                     "fix the error, then install the schedule again; nothing was changed");
         }

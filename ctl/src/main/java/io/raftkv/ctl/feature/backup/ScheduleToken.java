@@ -36,13 +36,14 @@ import java.util.regex.Pattern;
 record ScheduleToken(String name) {
     private static final Path DIRECTORY = Path.of("/etc/raftkvctl/schedules");
     private static final Path MACHINE_ID = Path.of("/etc/machine-id");
-    private static final Pattern NAMED = Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");
-    private static final List<Grant> RIGHTS = List.of(Grant.of(Role.BACKUP));
+    private static final Pattern TOKEN_FILE_OPTION =
+            Pattern.compile(" --token-file " + DIRECTORY + "/(backup-[A-Za-z0-9._@-]+) ");
+    private static final List<Grant> GRANTS = List.of(Grant.of(Role.BACKUP));
     /** The second is the answer of agents that were rolled back to a version without tokens. */
-    private static final Set<ErrorCode> UNKNOWN = Set.of(ErrorCode.TOKEN_NOT_FOUND, ErrorCode.UNKNOWN_PATH);
+    private static final Set<ErrorCode> NOT_FOUND_CODES = Set.of(ErrorCode.TOKEN_NOT_FOUND, ErrorCode.UNKNOWN_PATH);
 
-    private static final int WORD_CHARS_MAX = 24;
-    private static final int MARK_CHARS = 6;
+    private static final int NAME_PART_CHARS_MAX = 24;
+    private static final int SUFFIX_CHARS = 6;
 
     /**
      * {@code backup-main@ops1-3f9a0c}. The mark at its end tells apart machines of one name, and a timer from a crontab.
@@ -52,17 +53,19 @@ record ScheduleToken(String name) {
     static ScheduleToken of(Invocation invocation, String schedule, boolean cron) throws IOException {
         String host = OperatorIdentity.of(invocation.environment()).host();
         String machine = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID) : "";
-        String mark = TokenSecret.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
-        return new ScheduleToken("backup-" + word(schedule) + "@" + word(host) + "-" + mark.substring(0, MARK_CHARS));
+        String suffix = TokenSecret.hash(String.join("/", machine, host, schedule, Boolean.toString(cron)));
+        return new ScheduleToken(
+                "backup-" + sanitize(schedule) + "@" + sanitize(host) + "-" + suffix.substring(0, SUFFIX_CHARS));
     }
 
-    private static String word(String text) {
-        return text.substring(0, Math.min(text.length(), WORD_CHARS_MAX)).replaceAll("[^A-Za-z0-9._-]", "_");
+    private static String sanitize(String text) {
+        return text.substring(0, Math.min(text.length(), NAME_PART_CHARS_MAX)).replaceAll("[^A-Za-z0-9._-]", "_");
     }
 
     /** The one that a unit or a crontab uses; empty if that has none, or one that the operator gave. */
-    static Optional<ScheduleToken> in(String file) {
-        return NAMED.matcher(file)
+    static Optional<ScheduleToken> findIn(String file) {
+        return TOKEN_FILE_OPTION
+                .matcher(file)
                 .results()
                 .map(given -> new ScheduleToken(given.group(1)))
                 .findFirst();
@@ -71,8 +74,8 @@ record ScheduleToken(String name) {
     /** Returns the token that was created for a repository's installed schedule. */
     static Optional<ScheduleToken> installed(InstalledSchedules schedules, RepositoryIdentity repository)
             throws IOException {
-        return schedules.callers(repository).stream()
-                .flatMap(text -> in(text).stream())
+        return schedules.clusterJobTexts(repository).stream()
+                .flatMap(text -> findIn(text).stream())
                 .findFirst();
     }
 
@@ -84,7 +87,9 @@ record ScheduleToken(String name) {
     static boolean isUsedByAll(
             InstalledSchedules schedules, RepositoryIdentity repository, Optional<ScheduleToken> token)
             throws IOException {
-        return schedules.callers(repository).stream().map(ScheduleToken::in).allMatch(token::equals);
+        return schedules.clusterJobTexts(repository).stream()
+                .map(ScheduleToken::findIn)
+                .allMatch(token::equals);
     }
 
     Path file() {
@@ -92,7 +97,7 @@ record ScheduleToken(String name) {
     }
 
     /** Whether its secret is gone, or the cluster says that it is not valid. What cannot be found out counts as valid. */
-    boolean isLost(Invocation invocation) {
+    boolean isUnusable(Invocation invocation) {
         if (!Files.isReadable(file())) {
             return Files.notExists(file());
         }
@@ -103,11 +108,11 @@ record ScheduleToken(String name) {
             return true;
         }
         try (AgentClient agents = AgentClient.of(invocation.context(), Optional.of(secret), invocation.timeout())) {
-            WhoAmIResponse who = agents.whoAmI();
-            return who.superseded() || who.expiresMs() != null; // somebody has rotated it
+            WhoAmIResponse identity = agents.whoAmI();
+            return identity.superseded() || identity.expiresMs() != null; // somebody has rotated it
         } catch (AgentException refused) {
             return refused.errorCode() == ErrorCode.UNAUTHENTICATED || refused.errorCode() == ErrorCode.UNKNOWN_PATH;
-        } catch (CtlException silent) {
+        } catch (CtlException unreachable) {
             return false;
         }
     }
@@ -117,7 +122,7 @@ record ScheduleToken(String name) {
      *
      * @return why the cluster has not taken it; empty if it has
      */
-    Optional<String> make(AgentClient administrator) throws IOException {
+    Optional<String> create(AgentClient administrator) throws IOException {
         for (Path directory : List.of(DIRECTORY.getParent(), DIRECTORY)) {
             if (Files.notExists(directory)) { // whatever root's umask is, the user of a crontab has to get through
                 new LocalDisk().createDirectories(directory);
@@ -132,18 +137,18 @@ record ScheduleToken(String name) {
                         .anyMatch(token -> token.name().equals(name))) {
                     administrator.rotateToken(new RotateTokenRequest(name, hash, 0L, null));
                 } else {
-                    administrator.createToken(new CreateTokenRequest(name, hash, RIGHTS, null));
+                    administrator.createToken(new CreateTokenRequest(name, hash, GRANTS, null));
                 }
             } catch (CtlException refused) {
                 return Optional.of(refused.getMessage());
             }
-            next.putInPlace();
+            next.commit();
         }
         return Optional.empty();
     }
 
     /** @param user who alone may read its secret from now on */
-    void handTo(String user) throws IOException {
+    void changeOwner(String user) throws IOException {
         Files.setOwner(
                 file(), file().getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
@@ -151,26 +156,26 @@ record ScheduleToken(String name) {
     /**
      * Deletes its secret, and revokes it. Warns if the cluster does not take that.
      *
-     * @param cluster of its schedule, as {@link BackupSchedule#clusterIn} says it
+     * @param cluster of its schedule, as {@link BackupSchedule#parseCluster} says it
      * @return whether it has ended
      */
-    boolean end(Invocation invocation, String cluster) throws IOException {
+    boolean revoke(Invocation invocation, String cluster) throws IOException {
         Files.deleteIfExists(file());
         try {
-            if (!ScheduleConnectionOptions.namesCluster(invocation, cluster)) {
-                return left(invocation, cluster, "this command targets a different cluster");
+            if (!ScheduleConnectionOptions.targetsCluster(invocation, cluster)) {
+                return warnNotRevoked(invocation, cluster, "this command targets a different cluster");
             }
             invocation.client().revokeToken(name, false);
         } catch (CtlException e) {
-            if (!(e instanceof AgentException refused && UNKNOWN.contains(refused.errorCode()))) {
-                return left(invocation, cluster, e.getMessage());
+            if (!(e instanceof AgentException refused && NOT_FOUND_CODES.contains(refused.errorCode()))) {
+                return warnNotRevoked(invocation, cluster, e.getMessage());
             }
         }
-        invocation.done("the token " + name + " is revoked");
+        invocation.success("the token " + name + " is revoked");
         return true;
     }
 
-    private boolean left(Invocation invocation, String cluster, String reason) {
+    private boolean warnNotRevoked(Invocation invocation, String cluster, String reason) {
         invocation.warn("the local file for token " + name + " was deleted, but the token was not revoked: " + reason
                 + ". As an administrator: raftkvctl token revoke " + name + " --" + cluster);
         return false;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 public final class BenchCommand extends GroupCommand {
     private static final int CLIENTS_MAX = 1000;
     private static final int VALUE_BYTES_MAX = 1 << 20;
-    private static final Duration PART_MIN = Duration.ofMillis(100);
+    private static final Duration DURATION_MIN = Duration.ofMillis(100);
 
     /** Load makes everybody else's requests slower, so a protected context asks. */
     private static Optional<BenchResult> measure(Invocation invocation, ChangeOptions change, BenchSettings settings)
@@ -46,13 +46,14 @@ public final class BenchCommand extends GroupCommand {
         long seconds =
                 Math.round(settings.partSeconds() * 2 * settings.clients().size());
         Plan plan = new Plan(
-                "Benchmark " + invocation.context().name() + " for " + HumanDuration.of(Duration.ofSeconds(seconds)),
+                "Benchmark " + invocation.context().name() + " for "
+                        + HumanDuration.format(Duration.ofSeconds(seconds)),
                 List.of(
                         "write keys with the prefix raftkvctl-bench/ as fast as the cluster accepts them",
                         "read them",
                         "delete them"),
                 List.of("other clients will see higher latency during the benchmark"));
-        return new Confirmation(invocation, change).permitsEveryday(plan)
+        return new Confirmation(invocation, change).confirmIfProtected(plan)
                 ? Optional.of(new Benchmark(invocation, settings).run())
                 : Optional.empty();
     }
@@ -96,7 +97,7 @@ public final class BenchCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            BenchSettings settings = new BenchSettings(partDuration().toMillis() / 1e3, valueBytes(), clients);
+            BenchSettings settings = new BenchSettings(measurementDuration().toMillis() / 1e3, valueBytes(), clients);
             if (clients.stream().anyMatch(number -> number < 1 || number > CLIENTS_MAX)) {
                 throw new CtlException(
                         ExitCode.USAGE, "--clients: expected numbers from 1 to " + CLIENTS_MAX + ", such as 1,64");
@@ -105,10 +106,11 @@ public final class BenchCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        private Duration partDuration() {
+        private Duration measurementDuration() {
             Duration given = OptionValues.parse("--duration", () -> HumanDuration.parse(duration));
-            if (given.compareTo(PART_MIN) < 0) {
-                throw new CtlException(ExitCode.USAGE, "--duration must be at least " + HumanDuration.of(PART_MIN));
+            if (given.compareTo(DURATION_MIN) < 0) {
+                throw new CtlException(
+                        ExitCode.USAGE, "--duration must be at least " + HumanDuration.format(DURATION_MIN));
             }
             return given;
         }
@@ -116,7 +118,8 @@ public final class BenchCommand extends GroupCommand {
         private int valueBytes() {
             long given = OptionValues.parse("--value-size", () -> HumanSize.parse(valueSize));
             if (given > VALUE_BYTES_MAX) {
-                throw new CtlException(ExitCode.USAGE, "--value-size must be at most " + HumanSize.of(VALUE_BYTES_MAX));
+                throw new CtlException(
+                        ExitCode.USAGE, "--value-size must be at most " + HumanSize.format(VALUE_BYTES_MAX));
             }
             return (int) given;
         }
@@ -133,7 +136,7 @@ public final class BenchCommand extends GroupCommand {
             footer = {"raftkvctl bench compare before.json", "raftkvctl bench compare before.json after.json"})
     static final class BenchCompareCommand extends CtlCommand {
         /** Less than this share of the earlier rate is no chance any more, on most machines. */
-        private static final double SLOWER = 0.75;
+        private static final double REGRESSION_RATIO = 0.75;
 
         @Parameters(index = "0", paramLabel = "BEFORE", description = "File with the earlier result.")
         private Path before;
@@ -171,19 +174,21 @@ public final class BenchCommand extends GroupCommand {
                         "raftkvctl bench compare " + before);
             }
             invocation.print(report(new Comparison(earlier, later.get(), differences)));
-            return differences.stream().anyMatch(each -> each.ratio() < SLOWER) ? ExitCode.UNHEALTHY : ExitCode.OK;
+            return differences.stream().anyMatch(each -> each.ratio() < REGRESSION_RATIO)
+                    ? ExitCode.UNHEALTHY
+                    : ExitCode.OK;
         }
 
         private static List<Difference> differences(BenchResult earlier, BenchResult later) {
             List<Difference> differences = new ArrayList<>();
-            for (BenchMeasurement then : earlier.parts()) {
-                later.part(then.operation(), then.clients())
-                        .ifPresent(now -> differences.add(new Difference(
-                                then.operation(),
-                                then.clients(),
-                                then,
-                                now,
-                                now.operationsPerSecond() / then.operationsPerSecond())));
+            for (BenchMeasurement baseline : earlier.parts()) {
+                later.measurement(baseline.operation(), baseline.clients())
+                        .ifPresent(current -> differences.add(new Difference(
+                                baseline.operation(),
+                                baseline.clients(),
+                                baseline,
+                                current,
+                                current.operationsPerSecond() / baseline.operationsPerSecond())));
             }
             return differences;
         }
@@ -201,11 +206,11 @@ public final class BenchCommand extends GroupCommand {
                 table.row(
                         each.operation(),
                         each.clients(),
-                        BenchResult.rate(each.before().operationsPerSecond()),
-                        BenchResult.rate(each.after().operationsPerSecond()),
+                        BenchResult.formatRate(each.before().operationsPerSecond()),
+                        BenchResult.formatRate(each.after().operationsPerSecond()),
                         Cell.of(
                                 String.format(Locale.ROOT, "%.2f×", each.ratio()),
-                                each.ratio() < SLOWER ? TextStyle.BAD : TextStyle.PLAIN),
+                                each.ratio() < REGRESSION_RATIO ? TextStyle.BAD : TextStyle.PLAIN),
                         BenchResult.time(each.before().p99Micros()),
                         BenchResult.time(each.after().p99Micros()));
             }

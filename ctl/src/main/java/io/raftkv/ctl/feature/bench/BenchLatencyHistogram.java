@@ -4,17 +4,17 @@ import java.time.Duration;
 
 /** How long requests took, to within 2 %, in the same little memory for any number of them. */
 final class BenchLatencyHistogram {
-    private static final int STEPS_PER_DOUBLING_BITS = 6;
-    private static final int STEPS = 1 << STEPS_PER_DOUBLING_BITS;
+    private static final int SUB_BUCKET_BITS = 6;
+    private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
 
-    private final long[] counts = new long[(Long.SIZE - STEPS_PER_DOUBLING_BITS) * STEPS];
+    private final long[] counts = new long[(Long.SIZE - SUB_BUCKET_BITS) * SUB_BUCKETS];
     private long count;
-    private long longestNanos;
+    private long maxNanos;
 
     void record(long nanos) {
-        counts[step(nanos)]++;
+        counts[bucket(nanos)]++;
         count++;
-        longestNanos = Math.max(longestNanos, nanos);
+        maxNanos = Math.max(maxNanos, nanos);
     }
 
     void add(BenchLatencyHistogram others) {
@@ -22,34 +22,34 @@ final class BenchLatencyHistogram {
             counts[i] += others.counts[i];
         }
         count += others.count;
-        longestNanos = Math.max(longestNanos, others.longestNanos);
+        maxNanos = Math.max(maxNanos, others.maxNanos);
     }
 
     long count() {
         return count;
     }
 
-    /** The time within which {@code share} of the requests were answered; zero if there were none. */
-    Duration percentile(double share) {
-        long wanted = (long) Math.ceil(share * count);
+    /** The time within which {@code quantile} of the requests were answered; zero if there were none. */
+    Duration percentile(double quantile) {
+        long rank = (long) Math.ceil(quantile * count);
         long seen = 0;
         for (int i = 0; i < counts.length; i++) {
             seen += counts[i];
-            if (seen >= wanted && seen > 0) {
-                return Duration.ofNanos(Math.min(longestNanos, upperBound(i)));
+            if (seen >= rank && seen > 0) {
+                return Duration.ofNanos(Math.min(maxNanos, upperBound(i)));
             }
         }
         return Duration.ZERO;
     }
 
     /** Below {@code STEPS} each value has a step of its own; above, each doubling is divided into {@code STEPS}. */
-    private static int step(long nanos) {
-        int shift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(nanos) - 1 - STEPS_PER_DOUBLING_BITS);
-        return (shift << STEPS_PER_DOUBLING_BITS) + (int) (nanos >>> shift);
+    private static int bucket(long nanos) {
+        int shift = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(nanos) - 1 - SUB_BUCKET_BITS);
+        return (shift << SUB_BUCKET_BITS) + (int) (nanos >>> shift);
     }
 
-    private static long upperBound(int step) {
-        int shift = Math.max(0, (step >>> STEPS_PER_DOUBLING_BITS) - 1);
-        return ((long) (step - (shift << STEPS_PER_DOUBLING_BITS)) + 1 << shift) - 1;
+    private static long upperBound(int bucket) {
+        int shift = Math.max(0, (bucket >>> SUB_BUCKET_BITS) - 1);
+        return ((long) (bucket - (shift << SUB_BUCKET_BITS)) + 1 << shift) - 1;
     }
 }

@@ -60,15 +60,15 @@ record BenchResult(
                 Column.right("P99"),
                 Column.right("MAX"),
                 Column.right("FAILED"));
-        for (BenchMeasurement part : parts) {
+        for (BenchMeasurement measurement : parts) {
             table.row(
-                    part.operation(),
-                    part.clients(),
-                    rate(part.operationsPerSecond()),
-                    time(part.medianMicros()),
-                    time(part.p99Micros()),
-                    time(part.longestMicros()),
-                    part.failed());
+                    measurement.operation(),
+                    measurement.clients(),
+                    formatRate(measurement.operationsPerSecond()),
+                    time(measurement.medianMicros()),
+                    time(measurement.p99Micros()),
+                    time(measurement.longestMicros()),
+                    measurement.failed());
         }
         Table machines = Table.of(Column.left("NODE"), Column.right("FSYNC"), Column.right("CLIENT ROUND TRIP"));
         nodes.forEach(node -> machines.row(node.id(), time(node.forceMicros()), time(node.roundTripMicros())));
@@ -80,7 +80,7 @@ record BenchResult(
                         "  version ",
                         version,
                         "  value size ",
-                        HumanSize.of(settings.valueBytes()))
+                        HumanSize.format(settings.valueBytes()))
                 .line("")
                 .table(table)
                 .line("")
@@ -88,7 +88,7 @@ record BenchResult(
                 .name(context);
     }
 
-    static String rate(double perSecond) {
+    static String formatRate(double perSecond) {
         return String.format(Locale.ROOT, perSecond < 10 ? "%.1f" : "%,.0f", perSecond);
     }
 
@@ -100,9 +100,9 @@ record BenchResult(
         return String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%,.0f ms", millis);
     }
 
-    Optional<BenchMeasurement> part(String operation, int clients) {
+    Optional<BenchMeasurement> measurement(String operation, int clients) {
         return parts.stream()
-                .filter(part -> part.operation().equals(operation) && part.clients() == clients)
+                .filter(measurement -> measurement.operation().equals(operation) && measurement.clients() == clients)
                 .findFirst();
     }
 }

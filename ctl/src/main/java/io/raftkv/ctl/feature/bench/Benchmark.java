@@ -41,9 +41,9 @@ final class Benchmark {
     private static final int KEYS = 10_000;
 
     private static final String PREFIX = "raftkvctl-bench/";
-    private static final int DELETED_AT_ONCE = 200;
+    private static final int DELETE_BATCH_SIZE = 200;
     private static final int ROUND_TRIPS = 20;
-    private static final String FORCES = "raftkv_wal_fsync_duration_seconds";
+    private static final String FSYNC_METRIC = "raftkv_wal_fsync_duration_seconds";
 
     private final Invocation invocation;
     private final BenchSettings settings;
@@ -57,7 +57,7 @@ final class Benchmark {
 
     /** @throws CtlException also if it was stopped: half of the parts would say nothing */
     BenchResult run() throws IOException {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         NodeStatus leader = status.node(status.leader())
                 .filter(NodeStatus::isUp)
                 .orElseThrow(() -> new CtlException(
@@ -68,7 +68,7 @@ final class Benchmark {
             deleteKeys(client);
             try {
                 Map<String, MetricsSample> before = samples(status);
-                List<BenchMeasurement> parts = parts(client, stop);
+                List<BenchMeasurement> measurements = measurements(client, stop);
                 Map<String, MetricsSample> after = samples(status);
                 return new BenchResult(
                         invocation.context().name(),
@@ -76,7 +76,7 @@ final class Benchmark {
                         leader.version(),
                         leader.id(),
                         settings,
-                        parts,
+                        measurements,
                         nodes(status, before, after));
             } finally {
                 deleteKeys(client);
@@ -84,58 +84,58 @@ final class Benchmark {
         }
     }
 
-    private List<BenchMeasurement> parts(AgentClient client, GracefulStopHandler stop) {
+    private List<BenchMeasurement> measurements(AgentClient client, GracefulStopHandler stop) {
         byte[] value = new byte[settings.valueBytes()];
         ThreadLocalRandom.current().nextBytes(value);
         AtomicInteger written = new AtomicInteger();
-        List<BenchMeasurement> parts = new ArrayList<>();
+        List<BenchMeasurement> measurements = new ArrayList<>();
         for (int clients : settings.clients()) {
-            parts.add(part("put", clients, stop, () -> {
+            measurements.add(measure("put", clients, stop, () -> {
                 int number = written.getAndUpdate(count -> count == Integer.MAX_VALUE ? KEYS : count + 1);
                 client.put(key(number % KEYS), value, WriteCondition.ALWAYS);
             }));
         }
         int readable = Math.min(KEYS, written.get());
         for (int clients : settings.clients()) {
-            parts.add(part(
+            measurements.add(measure(
                     "get",
                     clients,
                     stop,
                     () -> client.read(key(ThreadLocalRandom.current().nextInt(readable)), false)));
         }
-        return parts;
+        return measurements;
     }
 
-    private BenchMeasurement part(String operation, int clients, GracefulStopHandler stop, LoadRequest request) {
-        LoadResult outcome;
-        String words = operation + " with " + clients + (clients == 1 ? " client" : " clients");
-        try (ProgressBar progress = output.waiting(words)) {
+    private BenchMeasurement measure(String operation, int clients, GracefulStopHandler stop, LoadRequest request) {
+        LoadResult loadResult;
+        String label = operation + " with " + clients + (clients == 1 ? " client" : " clients");
+        try (ProgressBar progress = output.waiting(label)) {
             progress.tick();
-            outcome = new LoadGenerator(clients, Duration.ofMillis(Math.round(settings.partSeconds() * 1000)), stop)
+            loadResult = new LoadGenerator(clients, Duration.ofMillis(Math.round(settings.partSeconds() * 1000)), stop)
                     .run(request);
         }
         if (stop.getAsBoolean()) {
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted before the benchmark finished");
         }
-        BenchLatencyHistogram latencies = outcome.latencies();
-        if (latencies.count() == 0) {
-            throw outcome.failure() != null
-                    ? outcome.failure()
+        BenchLatencyHistogram benchLatencyHistogram = loadResult.latencies();
+        if (benchLatencyHistogram.count() == 0) {
+            throw loadResult.failure() != null
+                    ? loadResult.failure()
                     : new CtlException(
                             ExitCode.TIMEOUT, "no " + operation + " request completed during the measurement", null);
         }
-        if (outcome.failure() != null) {
-            output.warn(words + ": " + outcome.failed() + " failed; first error: "
-                    + outcome.failure().getMessage());
+        if (loadResult.failure() != null) {
+            output.warn(label + ": " + loadResult.failed() + " failed; first error: "
+                    + loadResult.failure().getMessage());
         }
         return new BenchMeasurement(
                 operation,
                 clients,
-                latencies.count() * 1e9 / outcome.counted().toNanos(),
-                micros(latencies.percentile(0.5)),
-                micros(latencies.percentile(0.99)),
-                micros(latencies.percentile(1)),
-                outcome.failed());
+                benchLatencyHistogram.count() * 1e9 / loadResult.counted().toNanos(),
+                micros(benchLatencyHistogram.percentile(0.5)),
+                micros(benchLatencyHistogram.percentile(0.99)),
+                micros(benchLatencyHistogram.percentile(1)),
+                loadResult.failed());
     }
 
     private static byte[] key(int number) {
@@ -145,7 +145,7 @@ final class Benchmark {
     private static void deleteKeys(AgentClient client) throws IOException {
         while (true) {
             List<BatchOperation> deletes = StreamSupport.stream(
-                            client.keys(KeyQuery.ofPrefix(Optional.of(PREFIX), false, DELETED_AT_ONCE))
+                            client.keys(KeyQuery.ofPrefix(Optional.of(PREFIX), false, DELETE_BATCH_SIZE))
                                     .keys()
                                     .spliterator(),
                             false)
@@ -166,8 +166,8 @@ final class Benchmark {
             String text = "";
             try {
                 text = node.isUp() ? invocation.agentOf(node).metrics() : "";
-            } catch (CtlException notForUs) {
-                output.detail("cannot read the metrics of " + node.id() + ": " + notForUs.getMessage());
+            } catch (CtlException unavailable) {
+                output.verbose("cannot read the metrics of " + node.id() + ": " + unavailable.getMessage());
             }
             samples.put(node.id(), MetricsSample.parse(text));
         }
@@ -178,11 +178,11 @@ final class Benchmark {
             ClusterStatus status, Map<String, MetricsSample> before, Map<String, MetricsSample> after) {
         List<BenchNodeLatency> nodes = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
-            MetricsSample done = after.get(node.id()).since(before.get(node.id()));
-            double forces = done.sum(FORCES + "_count");
+            MetricsSample delta = after.get(node.id()).since(before.get(node.id()));
+            double fsyncs = delta.sum(FSYNC_METRIC + "_count");
             nodes.add(new BenchNodeLatency(
                     node.id(),
-                    forces > 0 ? Math.round(done.sum(FORCES + "_sum") * 1e6 / forces) : null,
+                    fsyncs > 0 ? Math.round(delta.sum(FSYNC_METRIC + "_sum") * 1e6 / fsyncs) : null,
                     roundTrip(node)));
         }
         return nodes;
@@ -192,18 +192,18 @@ final class Benchmark {
         if (!node.isUp()) {
             return null;
         }
-        BenchLatencyHistogram latencies = new BenchLatencyHistogram();
+        BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
         try {
             AgentClient client = invocation.agentOf(node);
             for (int i = 0; i < ROUND_TRIPS; i++) {
                 long sent = System.nanoTime();
                 client.version();
-                latencies.record(System.nanoTime() - sent);
+                benchLatencyHistogram.record(System.nanoTime() - sent);
             }
         } catch (CtlException down) {
             return null;
         }
-        return micros(latencies.percentile(0.5));
+        return micros(benchLatencyHistogram.percentile(0.5));
     }
 
     private static long micros(Duration time) {

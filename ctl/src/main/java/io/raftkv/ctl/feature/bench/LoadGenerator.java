@@ -27,9 +27,9 @@ final class LoadGenerator {
     }
 
     LoadResult run(LoadRequest request) {
-        long begun = System.nanoTime();
-        long countFrom = begun + duration.toNanos() / WARM_UP_FRACTION;
-        long end = begun + duration.toNanos();
+        long startNanos = System.nanoTime();
+        long countFrom = startNanos + duration.toNanos() / WARM_UP_FRACTION;
+        long end = startNanos + duration.toNanos();
         AtomicReference<CtlException> failure = new AtomicReference<>();
         List<Client> threads = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
@@ -40,8 +40,8 @@ final class LoadGenerator {
         BenchLatencyHistogram all = new BenchLatencyHistogram();
         long failed = 0;
         for (Client client : threads) {
-            client.awaitEnd();
-            all.add(client.latencies);
+            client.joinUninterruptibly();
+            all.add(client.benchLatencyHistogram);
             failed += client.failed;
         }
         Duration counted = Duration.ofNanos(Math.max(1, Math.min(end, System.nanoTime()) - countFrom));
@@ -53,7 +53,7 @@ final class LoadGenerator {
         private final long countFrom;
         private final long end;
         private final AtomicReference<CtlException> failure;
-        private final BenchLatencyHistogram latencies = new BenchLatencyHistogram();
+        private final BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
         private long failed;
 
         Client(LoadRequest request, long countFrom, long end, AtomicReference<CtlException> failure) {
@@ -74,7 +74,7 @@ final class LoadGenerator {
                 now = System.nanoTime();
                 if (now - countFrom >= 0) {
                     if (succeeded) {
-                        latencies.record(now - sent);
+                        benchLatencyHistogram.record(now - sent);
                     } else {
                         failed++;
                     }
@@ -93,7 +93,7 @@ final class LoadGenerator {
             }
         }
 
-        void awaitEnd() {
+        void joinUninterruptibly() {
             boolean interrupted = false;
             while (isAlive()) {
                 try {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
         footer = {"raftkvctl config apply --set cache.max_size=100000", "raftkvctl config apply config.yaml --dry-run"})
 final class ConfigApplyCommand extends CtlCommand {
     /** Nodes that differ in these may not understand each other. */
-    private static final Set<String> OF_STAGES =
+    private static final Set<String> MIGRATION_SETTINGS =
             Set.of("tls.enabled", "tls.plain", "raft.tls.enabled", "raft.tls.plain", "auth.anonymous");
 
     @Parameters(
@@ -71,12 +71,12 @@ final class ConfigApplyCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingUpdate.chosen(invocation.context().name(), invocation.output(), status, nodes);
+        ClusterStatus status = invocation.survey().collect();
+        List<String> ids = RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, nodes);
         requireUp(status, ids);
         List<ConfigEdit> edits = edits(invocation, status, ids);
         if (edits.isEmpty()) {
-            invocation.done("there is nothing to change");
+            invocation.success("there is nothing to change");
             return ExitCode.OK;
         }
         RollingUpdate rolling = RollingUpdate.plan(
@@ -91,7 +91,7 @@ final class ConfigApplyCommand extends CtlCommand {
         if (!new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
             return ExitCode.OK;
         }
-        new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
+        new OperationRunner(invocation).executeAndPrint(kind, procedure);
         return ExitCode.OK;
     }
 
@@ -110,7 +110,7 @@ final class ConfigApplyCommand extends CtlCommand {
     private List<ConfigEdit> edits(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
         List<ConfigEdit> edits = new ArrayList<>();
         if (file != null) {
-            edits.addAll(ofFile(invocation, status, ids));
+            edits.addAll(editsFromFile(invocation, status, ids));
         }
         for (String pair : set) {
             int equals = pair.indexOf('=');
@@ -124,13 +124,13 @@ final class ConfigApplyCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE, "no changes were specified", "--set KEY=VALUE, --unset KEY, or a FILE");
         }
-        edits.forEach(edit -> requireFit(edit, ids));
-        boolean closes = edits.stream()
+        edits.forEach(edit -> validateEdit(edit, ids));
+        boolean enablesAuth = edits.stream()
                 .anyMatch(edit -> edit.key().equals("auth.enabled")
                         && edit.value() != null
                         && List.of("true", "yes", "on")
                                 .contains(edit.value().strip().toLowerCase(Locale.ROOT)));
-        if (closes && !invocation.hasToken()) {
+        if (enablesAuth && !invocation.hasToken()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "with auth.enabled, every request needs a token, and this context has none: you"
@@ -140,8 +140,8 @@ final class ConfigApplyCommand extends CtlCommand {
         return edits;
     }
 
-    private static void requireFit(ConfigEdit edit, List<String> ids) {
-        if (OF_STAGES.contains(edit.key())) {
+    private static void validateEdit(ConfigEdit edit, List<String> ids) {
+        if (MIGRATION_SETTINGS.contains(edit.key())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     edit.key() + " cannot be changed on its own: nodes or clients could no longer communicate",
@@ -164,13 +164,14 @@ final class ConfigApplyCommand extends CtlCommand {
     }
 
     /** What the file sets, and some node has differently. */
-    private List<ConfigEdit> ofFile(Invocation invocation, ClusterStatus status, List<String> ids) throws IOException {
-        ConfigFile read = ConfigFile.read(file.toString(), TextFile.bytes(file));
-        if (!read.problems().isEmpty()) {
+    private List<ConfigEdit> editsFromFile(Invocation invocation, ClusterStatus status, List<String> ids)
+            throws IOException {
+        ConfigFile parsed = ConfigFile.read(file.toString(), TextFile.bytes(file));
+        if (!parsed.problems().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "an agent would not start with this file: "
-                            + read.problems().get(0),
+                            + parsed.problems().get(0),
                     "raftkvctl config validate " + file);
         }
         List<ConfigResponse> running = status.nodes().stream()
@@ -179,7 +180,7 @@ final class ConfigApplyCommand extends CtlCommand {
                 .map(http -> invocation.client().at(http).config())
                 .toList();
         List<ConfigEdit> edits = new ArrayList<>();
-        for (EffectiveSetting setting : read.settings()) {
+        for (EffectiveSetting setting : parsed.settings()) {
             if (setting.source() != SettingSource.FILE || setting.perNode()) {
                 continue;
             }

@@ -40,8 +40,8 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
             return RollingUpdate.of(nodes);
         }
 
-        String words() {
-            return edits.stream().map(ConfigEdit::words).collect(Collectors.joining(", "));
+        String describe() {
+            return edits.stream().map(ConfigEdit::describe).collect(Collectors.joining(", "));
         }
     }
 
@@ -79,10 +79,10 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
     @Override
     protected List<String> consequences(Parameters parameters, List<String> restartConsequences) {
         List<String> consequences = new ArrayList<>(
-                parameters.edits().stream().map(ConfigEdit::words).toList());
+                parameters.edits().stream().map(ConfigEdit::describe).toList());
         consequences.addAll(restartConsequences);
         consequences.add("each node's previous file is kept next to the new file: "
-                + parameters.files().get(0).path() + NodeFileEdit.BEFORE);
+                + parameters.files().get(0).path() + NodeFileEdit.ORIGINAL_SUFFIX);
         return consequences;
     }
 
@@ -90,7 +90,7 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
     protected CommandReport result(Parameters parameters) {
         RollingUpdate rolling = parameters.rolling();
         return CommandReport.of("ConfigApplied", new Applied(rolling.cluster(), rolling.ids(), parameters.edits()))
-                .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.words())
+                .line(String.join(", ", rolling.ids()), " of ", rolling.cluster(), " run with: ", parameters.describe())
                 .names(rolling.ids());
     }
 
@@ -108,12 +108,12 @@ public final class ConfigApplyOperation extends FileRollout<ConfigApplyOperation
         }
 
         @Override
-        public String words(RollingUpdateTarget node) {
+        public String describe(RollingUpdateTarget node) {
             return "change its configuration";
         }
 
         @Override
-        protected String changed(NodeFile file, String text) {
+        protected String rewrite(NodeFile file, String text) {
             return ConfigEdit.apply(file.node() + ": " + file.path(), text, parameters.edits());
         }
     }

@@ -61,7 +61,7 @@ public final class ConfigDiffCommand extends CtlCommand {
 
     private final List<NodeView> views = new ArrayList<>();
     private final List<PendingChanges> pending = new ArrayList<>();
-    private CtlException refusal;
+    private CtlException firstError;
 
     @Override
     protected ExitCode run(Invocation invocation) {
@@ -70,18 +70,18 @@ public final class ConfigDiffCommand extends CtlCommand {
             table.addFile(localFile());
         }
         for (NodeStatus node : nodes(invocation)) {
-            look(invocation, node).ifPresent(config -> table.addNode(node.id(), config));
+            fetchConfig(invocation, node).ifPresent(config -> table.addNode(node.id(), config));
         }
         if (views.stream().noneMatch(NodeView::compared)) {
-            throw refusal != null
-                    ? refusal
+            throw firstError != null
+                    ? firstError
                     : new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
         }
-        boolean ownKeysCount = file != null && only != null;
+        boolean comparePerNodeKeys = file != null && only != null;
         List<SettingDifference> shown = table.differences().stream()
-                .filter(each -> all || ownKeysCount || !each.perNode())
+                .filter(each -> all || comparePerNodeKeys || !each.perNode())
                 .toList();
-        boolean differs = !pending.isEmpty() || shown.stream().anyMatch(each -> ownKeysCount || !each.perNode());
+        boolean differs = !pending.isEmpty() || shown.stream().anyMatch(each -> comparePerNodeKeys || !each.perNode());
         String name = file == null ? null : file.toString();
         invocation.print(new ConfigDiffReport(name, differs, List.copyOf(views), shown, List.copyOf(pending)).report());
         if (!views.stream().allMatch(NodeView::compared)) {
@@ -110,14 +110,14 @@ public final class ConfigDiffCommand extends CtlCommand {
     }
 
     private List<NodeStatus> nodes(Invocation invocation) {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         return only == null ? status.nodes() : List.of(status.require(only));
     }
 
-    private Optional<ConfigResponse> look(Invocation invocation, NodeStatus node) {
+    private Optional<ConfigResponse> fetchConfig(Invocation invocation, NodeStatus node) {
         try {
             if (!node.isUp()) {
-                return missed(invocation, node, "it is unreachable");
+                return skipNode(invocation, node, "it is unreachable");
             }
             ConfigResponse config = invocation.client().at(node.http()).config();
             String fileProblem = noHosts || config.file() == null
@@ -125,24 +125,24 @@ public final class ConfigDiffCommand extends CtlCommand {
                     : invocation
                             .context()
                             .node(node.id())
-                            .map(entry -> lookAtHost(invocation, entry, config))
+                            .map(entry -> compareHostFile(invocation, entry, config))
                             .orElse(null);
             views.add(new NodeView(node.id(), node.http(), true, null, config.file(), fileProblem));
             return Optional.of(config);
         } catch (CtlException e) {
-            refusal = refusal == null ? e : refusal;
-            return missed(invocation, node, e.getMessage());
+            firstError = firstError == null ? e : firstError;
+            return skipNode(invocation, node, e.getMessage());
         }
     }
 
-    private Optional<ConfigResponse> missed(Invocation invocation, NodeStatus node, String problem) {
+    private Optional<ConfigResponse> skipNode(Invocation invocation, NodeStatus node, String problem) {
         views.add(new NodeView(node.id(), node.http(), false, problem, null, null));
         invocation.warn(node.id() + " was not compared: " + problem);
         return Optional.empty();
     }
 
     /** Not every user can reach the hosts: what cannot be read there is reported, but is not a failure. */
-    private String lookAtHost(Invocation invocation, NodeEntry entry, ConfigResponse running) {
+    private String compareHostFile(Invocation invocation, NodeEntry entry, ConfigResponse running) {
         String problem;
         try {
             ConfigFile onHost = new RemoteFile(invocation.hosts().host(entry), running.file()).settings();
@@ -210,19 +210,19 @@ public final class ConfigDiffCommand extends CtlCommand {
         }
 
         private Cell summary(List<String> compared) {
-            String what = (file == null ? "" : file + " and ") + String.join(", ", compared);
+            String subject = (file == null ? "" : file + " and ") + String.join(", ", compared);
             long expected =
                     differences.stream().filter(SettingDifference::perNode).count();
             if (differences.isEmpty()) {
                 return Cell.of(
                         file == null && compared.size() == 1
-                                ? what + ": no other node to compare with"
-                                : what + ": no difference",
+                                ? subject + ": no other node to compare with"
+                                : subject + ": no difference",
                         file == null && compared.size() == 1 ? TextStyle.PLAIN : TextStyle.GOOD);
             }
             String count = differences.size() + (differences.size() == 1 ? " key differs" : " keys differ");
             return Cell.of(
-                    what + ": " + count
+                    subject + ": " + count
                             + (expected == 0 ? "" : ", " + expected + " of them are expected to differ between nodes"),
                     differs ? TextStyle.WARNING : TextStyle.PLAIN);
         }
@@ -234,14 +234,15 @@ public final class ConfigDiffCommand extends CtlCommand {
             for (SettingDifference row : rows) {
                 List<Object> cells = new ArrayList<>();
                 cells.add(row.key());
-                columns.forEach(column -> cells.add(Cell.of(shown(row.values().get(column)))));
+                columns.forEach(
+                        column -> cells.add(Cell.of(displayed(row.values().get(column)))));
                 table.row(cells.toArray());
             }
             return table;
         }
 
         /** Shows the source of a value that is not from the file, because nobody would find it there. */
-        private static String shown(ComparedSettingValue value) {
+        private static String displayed(ComparedSettingValue value) {
             if (value == null || value.value() == null) {
                 return null;
             }

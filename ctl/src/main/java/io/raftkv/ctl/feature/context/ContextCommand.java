@@ -104,7 +104,7 @@ public final class ContextCommand extends GroupCommand {
                         "there is already a context '" + name + "' in " + file.path(),
                         "add --replace to replace it");
             }
-            Context context = context(invocation.givenOptions());
+            Context context = context(invocation.globalOptions());
             ContextFile changed = file.with(context);
             if (changed.contexts().size() == 1) {
                 changed = changed.withCurrent(name);
@@ -118,10 +118,10 @@ public final class ContextCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        private Context context(GlobalOptions given) {
+        private Context context(GlobalOptions options) {
             List<NodeEntry> inventory =
                     nodes.stream().map(ContextAddCommand::node).toList();
-            List<String> urls = new ArrayList<>(given.givenEndpoints());
+            List<String> urls = new ArrayList<>(options.explicitEndpoints());
             if (urls.isEmpty()) {
                 inventory.forEach(node -> urls.add(node.http()));
             }
@@ -139,8 +139,8 @@ public final class ContextCommand extends GroupCommand {
                         isProtected,
                         Optional.ofNullable(clusterId),
                         urls,
-                        given.givenTokenFile().map(Path::toAbsolutePath),
-                        given.givenTls().absolute(),
+                        options.explicitTokenFile().map(Path::toAbsolutePath),
+                        options.explicitTls().absolute(),
                         inventory,
                         Optional.ofNullable(prometheus).map(url -> new PrometheusEndpoint(url, login)));
             } catch (IllegalArgumentException e) {
@@ -150,13 +150,13 @@ public final class ContextCommand extends GroupCommand {
 
         private static NodeEntry node(String text) {
             try {
-                return parsed(text);
+                return parseNode(text);
             } catch (IllegalArgumentException e) {
                 throw new CtlException(ExitCode.USAGE, "--node: " + e.getMessage(), null, e);
             }
         }
 
-        private static NodeEntry parsed(String text) {
+        private static NodeEntry parseNode(String text) {
             Map<String, String> fields = new HashMap<>();
             for (String part : text.split(",")) {
                 int equals = part.indexOf('=');
@@ -178,10 +178,10 @@ public final class ContextCommand extends GroupCommand {
                     Optional.ofNullable(fields.get("ssh")),
                     Optional.ofNullable(fields.get("service")),
                     Optional.ofNullable(fields.get("data_dir")).map(Path::of),
-                    flag(fields.getOrDefault("sudo", "false")));
+                    parseFlag(fields.getOrDefault("sudo", "false")));
         }
 
-        private static boolean flag(String text) {
+        private static boolean parseFlag(String text) {
             Check.argument(text.equals("true") || text.equals("false"), "sudo must be true or false, not '%s'", text);
             return text.equals("true");
         }
@@ -264,7 +264,7 @@ public final class ContextCommand extends GroupCommand {
             Context context = name == null
                     ? invocation.context()
                     : invocation.contextStore().require(name);
-            ContextDetails shown = new ContextDetails(
+            ContextDetails contextDetails = new ContextDetails(
                     context.name(),
                     context.isProtected(),
                     context.clusterId().orElse(null),
@@ -272,19 +272,20 @@ public final class ContextCommand extends GroupCommand {
                     context.tokenFile().map(Path::toString).orElse(null),
                     context.prometheus().map(PrometheusEndpoint::url).orElse(null),
                     context.nodes().stream().map(ContextShowCommand::node).toList());
-            CommandReport report = CommandReport.of("Context", shown)
-                    .line("name        ", shown.name())
-                    .line("protected   ", shown.isProtected() ? "yes" : "no")
+            CommandReport report = CommandReport.of("Context", contextDetails)
+                    .line("name        ", contextDetails.name())
+                    .line("protected   ", contextDetails.isProtected() ? "yes" : "no")
                     .line("cluster ID  ", context.clusterId().orElse("any"))
-                    .line("endpoints   ", String.join(", ", shown.endpoints()))
+                    .line("endpoints   ", String.join(", ", contextDetails.endpoints()))
                     .line(
                             "token file  ",
                             context.tokenFile().map(Path::toString).orElse("none"))
-                    .name(shown.name());
+                    .name(contextDetails.name());
             context.prometheus().ifPresent(server -> report.line("prometheus  ", server.url()));
-            if (!shown.nodes().isEmpty()) {
+            if (!contextDetails.nodes().isEmpty()) {
                 Table table = Table.withHeadings("NODE", "HTTP", "SSH", "SERVICE", "DATA DIR", "SUDO");
-                shown.nodes()
+                contextDetails
+                        .nodes()
                         .forEach(node -> table.row(
                                 node.id(),
                                 node.http(),

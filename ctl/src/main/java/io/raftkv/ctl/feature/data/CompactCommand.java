@@ -51,7 +51,7 @@ public final class CompactCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         if (!status.hasLeader()) {
             throw new CtlException(
                     ExitCode.REFUSED, "compaction needs a leader, and no leader is reachable", "raftkvctl doctor");
@@ -62,7 +62,7 @@ public final class CompactCommand extends CtlCommand {
                         .filter(NodeStatus::isMember)
                         .sorted(Comparator.comparing(node -> node.id().equals(status.leader())))
                         .toList();
-        if (!new Confirmation(invocation, change).aloud().permits(plan(invocation, nodes))) {
+        if (!new Confirmation(invocation, change).showConsequences().confirm(plan(invocation, nodes))) {
             return ExitCode.OK;
         }
         List<CompactResponse> compacted = new ArrayList<>();
@@ -102,13 +102,13 @@ public final class CompactCommand extends CtlCommand {
             throw new CtlException(ExitCode.REFUSED, node.id() + " is down", "raftkvctl node start " + node.id());
         }
         CompactResponse result;
-        try (InterruptHook ignored = InterruptHook.tell(
+        try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted; " + node.id() + " continues compacting in the background");
                 ProgressBar progress = invocation.output().waiting("compacting " + node.id())) {
             result = invocation
                     .agentOf(node)
-                    .withTimeout(invocation.givenTimeout().orElse(TIMEOUT))
+                    .withTimeout(invocation.explicitTimeout().orElse(TIMEOUT))
                     .compact();
         }
         if (result.warning() != null) {
@@ -122,9 +122,9 @@ public final class CompactCommand extends CtlCommand {
                 Column.left("NODE"), Column.right("FREE BEFORE"), Column.right("FREE AFTER"), Column.right("TIME"));
         compacted.forEach(node -> table.row(
                 node.nodeId(),
-                HumanSize.of(node.freeBytesBefore()),
-                HumanSize.of(node.freeBytesAfter()),
-                HumanDuration.of(Duration.ofMillis(node.durationMs()))));
+                HumanSize.format(node.freeBytesBefore()),
+                HumanSize.format(node.freeBytesAfter()),
+                HumanDuration.format(Duration.ofMillis(node.durationMs()))));
         return CommandReport.of("Compaction", new Result(compacted))
                 .table(table)
                 .names(compacted.stream().map(CompactResponse::nodeId).toList());

@@ -34,8 +34,9 @@ abstract class OfflineDataCommand extends CtlCommand {
 
     @Override
     protected final ExitCode run(Invocation invocation) {
-        DataDirectoryLocation place = stopped.place(invocation);
-        return show(invocation.output(), place.agent(), arguments(), List.of(place.directory()), isStream());
+        DataDirectoryLocation location = stopped.resolve(invocation);
+        return runAndPrint(
+                invocation.output(), location.agent(), arguments(), List.of(location.directory()), isStream());
     }
 
     /**
@@ -43,26 +44,26 @@ abstract class OfflineDataCommand extends CtlCommand {
      *
      * @param stream whether the result is many objects, one a line
      */
-    static ExitCode show(
+    static ExitCode runAndPrint(
             Output output, OfflineAgentRunner agent, List<String> options, List<String> paths, boolean stream) {
         boolean structured = output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML;
         List<String> arguments = new ArrayList<>(options);
         arguments.addAll(List.of("-o", structured ? "json" : "table", "--"));
         arguments.addAll(paths);
-        StringBuilder whole = new StringBuilder();
+        StringBuilder buffer = new StringBuilder();
         OfflineRunResult result = agent.run(arguments, line -> {
             if (!structured) {
                 output.printLine(line);
             } else if (stream) {
-                output.printNext(report(line));
+                output.printRefreshed(report(line));
             } else {
-                whole.append(line).append('\n');
+                buffer.append(line).append('\n');
             }
         });
-        if (!whole.isEmpty()) {
-            output.print(report(whole.toString()));
+        if (!buffer.isEmpty()) {
+            output.print(report(buffer.toString()));
         }
-        result.remarks().forEach(output::say);
+        result.remarks().forEach(output::info);
         return result.exitCode();
     }
 

@@ -84,30 +84,30 @@ public final class SnapshotCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             SourceNode source = source(status);
             String id = source.node().id();
             Plan plan = new Plan(
                     "Snapshot on " + id + " of " + invocation.context().name(),
                     List.of("take a snapshot on " + id + " (" + source.why() + ")"),
                     List.of());
-            if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+            if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
                 return ExitCode.OK;
             }
-            invocation.say("Source " + id + " (" + source.why() + ")");
+            invocation.info("Source " + id + " (" + source.why() + ")");
             SnapshotResponse created;
             try (ProgressBar ignored = invocation.output().waiting("snapshot on " + id)) {
                 created = invocation
                         .agentOf(source.node())
-                        .withTimeout(invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN))
+                        .withTimeout(invocation.explicitTimeout().orElse(SourceNode.SNAPSHOT_TIMEOUT))
                         .snapshot();
             }
             invocation.print(CommandReport.of("Snapshot", new Created(id, created))
                     .line(
                             id + ":" + created.snapshot(),
                             "  index " + created.index() + "  term " + created.term(),
-                            "  " + HumanSize.of(created.sizeBytes()),
-                            "  " + HumanDuration.of(Duration.ofMillis(created.durationMs())))
+                            "  " + HumanSize.format(created.sizeBytes()),
+                            "  " + HumanDuration.format(Duration.ofMillis(created.durationMs())))
                     .name(created.snapshot()));
             if (created.warning() != null) {
                 invocation.warn(created.warning());
@@ -122,7 +122,7 @@ public final class SnapshotCommand extends GroupCommand {
             }
             return status.hasLeader()
                     ? SourceNode.choose(status)
-                    : SourceNode.furthestFirst(status).get(0);
+                    : SourceNode.mostUpToDateFirst(status).get(0);
         }
     }
 
@@ -160,9 +160,9 @@ public final class SnapshotCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) {
             String program = AgentBinaryLocator.find(invocation.environment()).toString();
             OfflineAgentRunner agent = new OfflineAgentRunner(invocation.hosts().thisMachine(), program, false);
-            return OfflineDataCommand.show(
+            return OfflineDataCommand.runAndPrint(
                     invocation.output(),
-                    agent.throwaway(),
+                    agent.exitWithParent(),
                     List.of("snapshot-diff", "--keys=" + keys),
                     List.of(a.toAbsolutePath().toString(), b.toAbsolutePath().toString()),
                     false);
@@ -195,7 +195,7 @@ public final class SnapshotCommand extends GroupCommand {
                     .line("cluster     ", manifest.clusterId(), "  epoch ", manifest.epoch())
                     .line("index       ", manifest.index(), "  term ", manifest.term())
                     .line("revision    ", manifest.revision())
-                    .line("keys        ", manifest.keyCount(), "  ", HumanSize.of(manifest.dataBytes()))
+                    .line("keys        ", manifest.keyCount(), "  ", HumanSize.format(manifest.dataBytes()))
                     .line("state hash  ", manifest.stateHash())
                     .line("members     ", members)
                     .line("created     ", Instant.ofEpochMilli(manifest.createdMillis()), " by ", manifest.createdBy())
@@ -203,7 +203,7 @@ public final class SnapshotCommand extends GroupCommand {
                             "files       ",
                             manifest.files().size(),
                             ", ",
-                            HumanSize.of(manifest.sizeBytes()),
+                            HumanSize.format(manifest.sizeBytes()),
                             ", all SHA-256 checksums match")
                     .name(snapshot.toString()));
             return ExitCode.OK;
@@ -235,7 +235,7 @@ public final class SnapshotCommand extends GroupCommand {
             footer = {"raftkvctl snapshot list", "raftkvctl snapshot list --data-dir /var/lib/raftkv"})
     static final class SnapshotListCommand extends CtlCommand {
         /** Of each snapshot: its path, its files with their sizes, and its manifest, each ended by a NUL. */
-        private static final String LIST = """
+        private static final String LIST_SCRIPT = """
                 [ ! -e "$1" ] || ls -- "$1" >/dev/null || exit
                 for snapshot in "$1"/snapshots/snapshot-*; do
                     [ -d "$snapshot" ] || continue
@@ -276,31 +276,31 @@ public final class SnapshotCommand extends GroupCommand {
                     : invocation.context().nodes().stream()
                             .filter(node -> node.ssh().isPresent())
                             .toList();
-            List<LocalDataDirectory> places = places(invocation);
-            if (places.isEmpty() && remote.isEmpty()) {
+            List<LocalDataDirectory> localDirectories = localDirectories(invocation);
+            if (localDirectories.isEmpty() && remote.isEmpty()) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
                         "the context has no local data directory and no SSH host",
                         "--data-dir DIR");
             }
-            for (LocalDataDirectory place : places) {
-                for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), place.directory()).found()) {
+            for (LocalDataDirectory local : localDirectories) {
+                for (SnapshotCandidate found : new SnapshotStore(new LocalDisk(), local.directory()).candidates()) {
                     items.add(item(
-                            place.node(),
+                            local.node(),
                             found.directory().toString(),
                             found.snapshot().map(PublishedSnapshot::manifest),
                             found.problem()));
                 }
             }
-            List<Optional<List<Item>>> answers = Parallel.each(remote, node -> {
+            List<Optional<List<Item>>> remoteResults = Parallel.map(remote, node -> {
                 try {
-                    return Optional.of(on(invocation.hosts().host(node), node.dataDirectory()));
+                    return Optional.of(listOnHost(invocation.hosts().host(node), node.dataDirectory()));
                 } catch (CtlException e) {
                     invocation.warn("the snapshots of " + node.id() + " are not listed: " + e.getMessage());
                     return Optional.empty();
                 }
             });
-            answers.forEach(answer -> answer.ifPresent(items::addAll));
+            remoteResults.forEach(result -> result.ifPresent(items::addAll));
             Table table = Table.of(
                     Column.left("NODE"),
                     Column.right("INDEX"),
@@ -318,13 +318,20 @@ public final class SnapshotCommand extends GroupCommand {
             if (items.stream().anyMatch(item -> item.problem() != null)) {
                 return ExitCode.DAMAGED;
             }
-            return places.isEmpty() && answers.contains(Optional.empty()) ? ExitCode.PARTIAL : ExitCode.OK;
+            return localDirectories.isEmpty() && remoteResults.contains(Optional.empty())
+                    ? ExitCode.PARTIAL
+                    : ExitCode.OK;
         }
 
         /** With the tools of the host, so that the version of its agent does not matter. */
-        static List<Item> on(Host host, Path data) {
+        static List<Item> listOnHost(Host host, Path data) {
             String[] parts = host.require(HostCommand.of(
-                                    "sh", "-c", LIST, "list snapshots", data.toString(), SnapshotManifest.FILE_NAME)
+                                    "sh",
+                                    "-c",
+                                    LIST_SCRIPT,
+                                    "list snapshots",
+                                    data.toString(),
+                                    SnapshotManifest.FILE_NAME)
                             .asRoot(host.usesSudo()))
                     .text()
                     .split("\0", -1);
@@ -351,17 +358,17 @@ public final class SnapshotCommand extends GroupCommand {
             return items;
         }
 
-        private List<LocalDataDirectory> places(Invocation invocation) {
+        private List<LocalDataDirectory> localDirectories(Invocation invocation) {
             if (dataDirectory != null) {
                 return List.of(new LocalDataDirectory("-", dataDirectory));
             }
-            List<LocalDataDirectory> places = new ArrayList<>();
+            List<LocalDataDirectory> localDirectories = new ArrayList<>();
             for (NodeEntry node : invocation.context().nodes()) {
                 node.dataDir()
                         .filter(directory -> node.isLocal() && Files.isDirectory(directory))
-                        .ifPresent(directory -> places.add(new LocalDataDirectory(node.id(), directory)));
+                        .ifPresent(directory -> localDirectories.add(new LocalDataDirectory(node.id(), directory)));
             }
-            return places;
+            return localDirectories;
         }
 
         private static Item item(String node, String path, Optional<SnapshotManifest> usable, String problem) {
@@ -391,8 +398,8 @@ public final class SnapshotCommand extends GroupCommand {
                     item.term(),
                     item.epoch(),
                     item.keys(),
-                    item.sizeBytes() == null ? null : HumanSize.of(item.sizeBytes()),
-                    age == null ? null : HumanDuration.of(age),
+                    item.sizeBytes() == null ? null : HumanSize.format(item.sizeBytes()),
+                    age == null ? null : HumanDuration.format(age),
                     item.problem() == null ? Cell.of("usable", TextStyle.GOOD) : Cell.of(item.problem(), TextStyle.BAD),
                     item.path());
         }

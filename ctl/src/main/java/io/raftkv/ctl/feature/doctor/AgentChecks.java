@@ -25,17 +25,17 @@ final class AgentChecks {
     private static final long WAL_BYTES_MAX = 10L << 30;
     private static final int SEGMENTS_MAX = 100;
     private static final int ENTRIES_MAX = 50_000;
-    private static final Duration HANG_TOLD = Duration.ofDays(1);
-    private static final int FORCES_MIN = 5;
-    private static final double SLOW_FORCE_SECONDS = 0.1;
+    private static final Duration HANG_REPORT_WINDOW = Duration.ofDays(1);
+    private static final int FSYNCS_MIN = 5;
+    private static final double SLOW_FSYNC_SECONDS = 0.1;
     private static final int HEARTBEATS_MIN = 3;
     private static final double SLOW_ROUND_TRIP_SECONDS = 0.15;
-    private static final Duration TOKEN_MIN = Duration.ofDays(14);
+    private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
 
     private final Invocation invocation;
     private final NodeFacts node;
     private final String id;
-    private final List<DoctorFinding> complaints = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
 
     private AgentChecks(Invocation invocation, NodeFacts node) {
         this.invocation = invocation;
@@ -45,24 +45,24 @@ final class AgentChecks {
 
     static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         AgentChecks checks = new AgentChecks(invocation, node);
-        node.recent().ifPresent(checks::pace);
-        node.recent().ifPresent(checks::network);
-        node.config().ifPresent(checks::doubts);
-        node.figures().ifPresent(checks::disk);
-        node.figures().ifPresent(checks::log);
-        node.figures().ifPresent(checks::faults);
-        node.figures().ifPresent(checks::connections);
-        return checks.complaints;
+        node.recent().ifPresent(checks::checkPerformance);
+        node.recent().ifPresent(checks::checkNetwork);
+        node.config().ifPresent(checks::checkSettings);
+        node.figures().ifPresent(checks::checkFsyncLatency);
+        node.figures().ifPresent(checks::checkWal);
+        node.figures().ifPresent(checks::checkFaults);
+        node.figures().ifPresent(checks::checkConnections);
+        return checks.findings;
     }
 
-    private void pace(MetricsSample recent) {
+    private void checkPerformance(MetricsSample recent) {
         recent.percentile99("kvstore_storage_operation_duration_seconds", WRITES_MIN, "operation=\"put\"")
                 .filter(seconds -> seconds > SLOW_SECONDS
                         && node.host().flatMap(host -> host.overload("load")).isEmpty())
-                .ifPresent(seconds -> complaints.add(DoctorFinding.warning(
+                .ifPresent(seconds -> findings.add(DoctorFinding.warning(
                         "WRITE_LATENCY",
                         id,
-                        "p99 write latency is up to " + words(seconds),
+                        "p99 write latency is up to " + formatSeconds(seconds),
                         "clients see slow writes",
                         "raftkvctl node logs " + id
                                 + " --since 10m   # the 'slow operation' lines show where the time is spent",
@@ -70,11 +70,11 @@ final class AgentChecks {
         double reads = recent.sum("kvstore_storage_operations_total", "operation=\"get\"");
         double hits = recent.sum("kvstore_storage_operations_total", "operation=\"get\"", "status=\"cache_hit\"");
         boolean cached = node.figures()
-                .flatMap(figures -> figures.smallest("kvstore_cache_max_entries"))
+                .flatMap(metrics -> metrics.min("kvstore_cache_max_entries"))
                 .filter(entries -> entries > 0)
                 .isPresent();
         if (cached && reads >= READS_MIN && hits < HIT_RATE_MIN * reads) {
-            complaints.add(DoctorFinding.warning(
+            findings.add(DoctorFinding.warning(
                     "CACHE_HIT_RATE",
                     id,
                     "the cache hit rate is " + Math.round(100 * hits / reads) + "%",
@@ -82,10 +82,10 @@ final class AgentChecks {
                     "raftkvctl config apply --set cache.max_size=100000",
                     "LowCacheHitRate"));
         }
-        double handedOn = recent.sum("raftkv_raft_proposals_failed_total", "reason=\"not_leader\"");
-        double failed = recent.sum("raftkv_raft_proposals_failed_total") - handedOn;
+        double forwarded = recent.sum("raftkv_raft_proposals_failed_total", "reason=\"not_leader\"");
+        double failed = recent.sum("raftkv_raft_proposals_failed_total") - forwarded;
         if (failed > 0) {
-            complaints.add(DoctorFinding.warning(
+            findings.add(DoctorFinding.warning(
                     "WRITES_FAIL",
                     id,
                     Math.round(failed) + " writes failed in the last few seconds",
@@ -96,67 +96,67 @@ final class AgentChecks {
     }
 
     /** Lately, or since its start if it has written too little since the first look. */
-    private void disk(MetricsSample figures) {
+    private void checkFsyncLatency(MetricsSample metrics) {
         String metric = "raftkv_wal_fsync_duration_seconds";
-        MetricsSample judged = node.recent()
-                .filter(recent -> recent.sum(metric + "_count") >= FORCES_MIN)
-                .orElse(figures);
-        double forces = judged.sum(metric + "_count");
-        double mean = forces == 0 ? 0 : judged.sum(metric + "_sum") / forces;
-        if (mean < SLOW_FORCE_SECONDS) {
+        MetricsSample sample = node.recent()
+                .filter(recent -> recent.sum(metric + "_count") >= FSYNCS_MIN)
+                .orElse(metrics);
+        double fsyncs = sample.sum(metric + "_count");
+        double mean = fsyncs == 0 ? 0 : sample.sum(metric + "_sum") / fsyncs;
+        if (mean < SLOW_FSYNC_SECONDS) {
             return;
         }
-        boolean leads = "leader".equals(node.status().role());
-        complaints.add(DoctorFinding.warning(
+        boolean isLeader = "leader".equals(node.status().role());
+        findings.add(DoctorFinding.warning(
                 "SLOW_DISK",
                 id,
-                "mean fsync latency is " + words(mean),
-                leads
+                "mean fsync latency is " + formatSeconds(mean),
+                isLeader
                         ? "this node is the leader, so every write is delayed"
                         : "writes are delayed whenever this node is needed for quorum",
-                leads ? "raftkvctl leader transfer" : node.whoUsesTheDisk(),
+                isLeader ? "raftkvctl leader transfer" : node.diskLoadRemedy(),
                 "WalFsyncSlow"));
     }
 
     /** Only a leader sends heartbeats. If all of them come back late, its own network is the likely reason. */
-    private void network(MetricsSample recent) {
-        Map<String, Double> seconds = recent.ofEach("raftkv_raft_peer_heartbeat_seconds_total", "peer");
+    private void checkNetwork(MetricsSample recent) {
+        Map<String, Double> seconds = recent.byLabel("raftkv_raft_peer_heartbeat_seconds_total", "peer");
         Map<String, Double> roundTrips = new TreeMap<>();
-        recent.ofEach("raftkv_raft_peer_heartbeats_total", "peer").forEach((peer, count) -> {
+        recent.byLabel("raftkv_raft_peer_heartbeats_total", "peer").forEach((peer, count) -> {
             if (count >= HEARTBEATS_MIN) {
                 roundTrips.put(peer, seconds.getOrDefault(peer, 0.0) / count);
             }
         });
-        int answering = roundTrips.size();
+        int respondingPeers = roundTrips.size();
         roundTrips.values().removeIf(mean -> mean < SLOW_ROUND_TRIP_SECONDS);
         if (roundTrips.isEmpty()
                 || node.host().flatMap(host -> host.overload("load")).isPresent()) {
             return;
         }
-        if (answering > 1 && roundTrips.size() == answering) {
-            complaints.add(DoctorFinding.warning(
+        if (respondingPeers > 1 && roundTrips.size() == respondingPeers) {
+            findings.add(DoctorFinding.warning(
                     "SLOW_NETWORK",
                     id,
                     "the round-trip time to every other node is at least "
-                            + words(Collections.min(roundTrips.values())),
+                            + formatSeconds(Collections.min(roundTrips.values())),
                     "this node is the leader, so every write is delayed",
                     "raftkvctl leader transfer",
                     "HighWriteLatency"));
             return;
         }
-        roundTrips.forEach((peer, mean) -> complaints.add(DoctorFinding.warning(
+        roundTrips.forEach((peer, mean) -> findings.add(DoctorFinding.warning(
                 "SLOW_NETWORK",
                 peer,
-                "the round-trip time from the leader is " + words(mean),
+                "the round-trip time from the leader is " + formatSeconds(mean),
                 "writes are delayed whenever this node is needed for quorum",
                 "check the network between " + id + " and " + peer + " with ping or mtr",
                 "HighWriteLatency")));
     }
 
-    private void connections(MetricsSample figures) {
-        long limit = Math.round(figures.sum("kvstore_http_connections_max"));
-        figures.ofEach("kvstore_http_top_client_connections", "address")
-                .forEach((address, count) -> complaints.add(DoctorFinding.warning(
+    private void checkConnections(MetricsSample metrics) {
+        long limit = Math.round(metrics.sum("kvstore_http_connections_max"));
+        metrics.byLabel("kvstore_http_top_client_connections", "address")
+                .forEach((address, count) -> findings.add(DoctorFinding.warning(
                         "CONNECTION_LIMIT",
                         id,
                         "limits.max_connections = " + limit + " was exceeded in the last five minutes; " + address
@@ -167,30 +167,30 @@ final class AgentChecks {
                         "config-apply")));
     }
 
-    private void doubts(ConfigResponse config) {
+    private void checkSettings(ConfigResponse config) {
         config.doubts()
-                .forEach(doubt -> complaints.add(DoctorFinding.warning(
+                .forEach(warning -> findings.add(DoctorFinding.warning(
                         "DOUBTFUL_SETTING",
                         id,
-                        doubt,
+                        warning,
                         "the node behaves as it did in version 1.1, but an upgrade or a new node will"
                                 + " reject this setting",
                         "correct the setting on the node's host, then: raftkvctl node restart " + id,
                         "config-diff")));
     }
 
-    private static String words(double seconds) {
+    private static String formatSeconds(double seconds) {
         return Double.isInfinite(seconds)
                 ? "a value above the largest histogram bucket"
-                : HumanDuration.of(Duration.ofMillis(Math.round(seconds * 1000)));
+                : HumanDuration.format(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
-    private void log(MetricsSample figures) {
-        double segments = figures.sum("raftkv_wal_segments_total");
-        double bytes = figures.sum("raftkv_wal_size_bytes");
-        double entries = figures.sum("raftkv_raft_log_entries_total");
+    private void checkWal(MetricsSample metrics) {
+        double segments = metrics.sum("raftkv_wal_segments_total");
+        double bytes = metrics.sum("raftkv_wal_size_bytes");
+        double entries = metrics.sum("raftkv_raft_log_entries_total");
         if (segments > SEGMENTS_MAX) {
-            complaints.add(snapshotHelps(DoctorFinding.warning(
+            findings.add(withSnapshotFix(DoctorFinding.warning(
                     "LOG_SEGMENTS",
                     id,
                     "the WAL has " + Math.round(segments) + " segments",
@@ -198,15 +198,15 @@ final class AgentChecks {
                     "raftkvctl snapshot create --node " + id,
                     "HighWALSegmentCount")));
         } else if (bytes > WAL_BYTES_MAX) {
-            complaints.add(snapshotHelps(DoctorFinding.failure(
+            findings.add(withSnapshotFix(DoctorFinding.failure(
                     "LOG_SIZE",
                     id,
-                    "the WAL size is " + HumanSize.of(Math.round(bytes)),
+                    "the WAL size is " + HumanSize.format(Math.round(bytes)),
                     "the WAL is not being compacted and will fill the disk",
                     "raftkvctl snapshot create --node " + id,
                     "DiskSpaceCritical")));
         } else if (entries > ENTRIES_MAX) {
-            complaints.add(snapshotHelps(DoctorFinding.warning(
+            findings.add(withSnapshotFix(DoctorFinding.warning(
                     "LOG_ENTRIES",
                     id,
                     Math.round(entries) + " log entries are not covered by a snapshot",
@@ -214,13 +214,14 @@ final class AgentChecks {
                     "raftkvctl snapshot create --node " + id,
                     "RaftLogGrowing")));
         }
-        double failure = figures.sum("raftkv_snapshot_last_failure_timestamp_seconds");
-        if (failure > figures.sum("raftkv_snapshot_last_success_timestamp_seconds")) {
-            complaints.add(DoctorFinding.warning(
+        double failure = metrics.sum("raftkv_snapshot_last_failure_timestamp_seconds");
+        if (failure > metrics.sum("raftkv_snapshot_last_success_timestamp_seconds")) {
+            findings.add(DoctorFinding.warning(
                     "SNAPSHOTS_FAIL",
                     id,
                     "the last snapshot failed "
-                            + HumanDuration.of(Duration.between(Instant.ofEpochSecond((long) failure), Instant.now()))
+                            + HumanDuration.format(
+                                    Duration.between(Instant.ofEpochSecond((long) failure), Instant.now()))
                             + " ago",
                     "the WAL grows until a snapshot succeeds",
                     "raftkvctl snapshot create --node " + id,
@@ -228,8 +229,8 @@ final class AgentChecks {
         }
     }
 
-    private DoctorFinding snapshotHelps(DoctorFinding complaint) {
-        return complaint.curedBy(
+    private DoctorFinding withSnapshotFix(DoctorFinding finding) {
+        return finding.withFix(
                 "take a snapshot on " + id,
                 () -> invocation
                         .agentOf(node.status())
@@ -237,9 +238,9 @@ final class AgentChecks {
                         .snapshot());
     }
 
-    private void faults(MetricsSample figures) {
-        if (figures.sum("raftkv_scrub_errors_total") > 0) {
-            complaints.add(DoctorFinding.failure(
+    private void checkFaults(MetricsSample metrics) {
+        if (metrics.sum("raftkv_scrub_errors_total") > 0) {
+            findings.add(DoctorFinding.failure(
                     "SNAPSHOT_DAMAGED",
                     id,
                     "the latest snapshot is corrupt",
@@ -248,44 +249,48 @@ final class AgentChecks {
                     "SnapshotDamaged"));
         }
         Duration sinceHang = Duration.between(
-                Instant.ofEpochSecond((long) figures.sum("raftkv_hang_timestamp_seconds")), Instant.now());
-        if (sinceHang.compareTo(HANG_TOLD) < 0) {
-            complaints.add(DoctorFinding.warning(
+                Instant.ofEpochSecond((long) metrics.sum("raftkv_hang_timestamp_seconds")), Instant.now());
+        if (sinceHang.compareTo(HANG_REPORT_WINDOW) < 0) {
+            findings.add(DoctorFinding.warning(
                     "HUNG",
                     id,
-                    "the agent hung " + HumanDuration.of(sinceHang) + " ago and exited with code 75",
+                    "the agent hung " + HumanDuration.format(sinceHang) + " ago and exited with code 75",
                     "the service was restarted automatically; this is a bug in raftkv-agent",
                     "raftkvctl node logs " + id + " --since " + (sinceHang.toMinutes() + 2)
                             + "m   # please include the 'thread' lines in a bug report",
                     "InstanceRestarting"));
         }
-        CertificateExpiry.of(figures).forEach(this::certificate);
-        long tokenEnd = Math.round(figures.sum("raftkv_token_expiry_timestamp_seconds"));
-        Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenEnd));
-        if (tokenEnd > 0 && left.compareTo(TOKEN_MIN) < 0) {
-            complaints.add(DoctorFinding.warning(
+        CertificateExpiry.of(metrics).forEach(this::checkCertificate);
+        long tokenExpiry = Math.round(metrics.sum("raftkv_token_expiry_timestamp_seconds"));
+        Duration remaining = Duration.between(Instant.now(), Instant.ofEpochSecond(tokenExpiry));
+        if (tokenExpiry > 0 && remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0) {
+            findings.add(DoctorFinding.warning(
                     "TOKEN_EXPIRY",
                     id,
                     "a token that is in use "
-                            + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
+                            + (remaining.isNegative()
+                                    ? "has expired"
+                                    : "expires in " + HumanDuration.format(remaining)),
                     "requests with an expired token are rejected",
                     "raftkvctl token list; then: raftkvctl token rotate NAME",
                     "TokenExpiresSoon"));
         }
     }
 
-    private void certificate(CertificateExpiry expiry) {
+    private void checkCertificate(CertificateExpiry expiry) {
         Instant now = Instant.now();
-        Duration left = expiry.remaining(now);
+        Duration remaining = expiry.remaining(now);
         if (expiry.isWithin(CertificateExpiryThreshold.WARNING, now)) {
-            complaints.add(DoctorFinding.of(
+            findings.add(DoctorFinding.of(
                     expiry.isWithin(CertificateExpiryThreshold.CRITICAL, now)
                             ? FindingSeverity.FAILURE
                             : FindingSeverity.WARNING,
                     "CERTIFICATE",
                     id,
                     "the certificate " + expiry.file()
-                            + (left.isNegative() ? " has expired" : " expires in " + HumanDuration.of(left)),
+                            + (remaining.isNegative()
+                                    ? " has expired"
+                                    : " expires in " + HumanDuration.format(remaining)),
                     "clients and members reject a chain once any certificate in it expires; this is the"
                             + " earliest expiry",
                     "find the certificate to renew: raftkvctl tls show; if you use the built-in CA:"

@@ -36,17 +36,17 @@ import java.util.stream.Collectors;
 
 /** What only shows when the nodes are compared, and what an operator's machine knows of the cluster. */
 final class ClusterChecks {
-    private static final Duration BACKUP_MAX = Duration.ofHours(26);
-    private static final Duration DRILL_MAX = Duration.ofDays(35);
-    private static final Duration TOKEN_MIN = Duration.ofDays(14);
+    private static final Duration BACKUP_AGE_MAX = Duration.ofHours(26);
+    private static final Duration DRILL_AGE_MAX = Duration.ofDays(35);
+    private static final Duration TOKEN_EXPIRY_WARNING = Duration.ofDays(14);
     private static final int LEADER_CHANGES_MAX = 3;
     private static final String COMPACTION = "wal.compaction_enabled";
-    private static final String GENERAL_PAGE = "health";
+    private static final String DEFAULT_RUNBOOK = "health";
     /** In the words of TLS (RFC 8446, section 6.2), as the JDK gives them. */
     private static final String EXPIRED = "(certificate_expired)";
 
     /** For what {@code raftkvctl status} finds, by its code. */
-    private static final Map<String, String> PAGES = Map.ofEntries(
+    private static final Map<String, String> RUNBOOKS = Map.ofEntries(
             Map.entry("NO_LEADER", "RaftNoLeader"),
             Map.entry("NODE_DOWN", "ServiceDown"),
             Map.entry("NO_VOTE", "RaftQuorumAtRisk"),
@@ -65,68 +65,67 @@ final class ClusterChecks {
     private static final Set<String> MAY_DIFFER = Set.of("limits.memory", COMPACTION);
 
     /** Whoever can log in to the machines can look closer than {@code raftkvctl status} advises. */
-    private static final Set<String> HOST_HELPS = Set.of("DISK", "DISK_RESERVE", "NO_VOTE");
+    private static final Set<String> CODES_WITH_HOST_REMEDY = Set.of("DISK", "DISK_RESERVE", "NO_VOTE");
 
     /** The settings of a change-over, with the value that they have before and after it. */
-    private static final Map<String, String> CLOSED =
+    private static final Map<String, String> SECURED_SETTINGS =
             Map.of("tls.plain", "refused", "raft.tls.plain", "refused", "auth.anonymous", "none");
 
     private ClusterChecks() {}
 
-    static List<DoctorFinding> of(Invocation invocation, ClusterFacts examination) {
-        List<DoctorFinding> complaints = new ArrayList<>();
-        examination.status().findings().stream()
-                .filter(finding -> isSubject(finding.node(), examination))
-                .map(finding -> complaint(invocation, finding, examination))
-                .forEach(complaints::add);
-        DivergenceCheck.of(examination.status()).stream()
-                .filter(complaint -> isSubject(complaint.node(), examination))
-                .forEach(complaints::add);
-        complaints.addAll(elections(examination.nodes()));
-        complaints.addAll(settings(examination.nodes()));
-        halfClosed(examination.nodes()).ifPresent(complaints::add);
-        complaints.addAll(HostChecks.clocks(examination.nodes()));
-        token(invocation).ifPresent(complaints::add);
-        complaints.addAll(operations(invocation));
-        complaints.addAll(backups(invocation, examination.status()));
-        return complaints;
+    static List<DoctorFinding> of(Invocation invocation, ClusterFacts facts) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        facts.status().findings().stream()
+                .filter(finding -> isInScope(finding.node(), facts))
+                .map(finding -> doctorFinding(invocation, finding, facts))
+                .forEach(findings::add);
+        DivergenceCheck.of(facts.status()).stream()
+                .filter(doctorFinding -> isInScope(doctorFinding.node(), facts))
+                .forEach(findings::add);
+        findings.addAll(checkElections(facts.nodes()));
+        findings.addAll(settings(facts.nodes()));
+        checkPartlySecured(facts.nodes()).ifPresent(findings::add);
+        findings.addAll(HostChecks.checkClocks(facts.nodes()));
+        token(invocation).ifPresent(findings::add);
+        findings.addAll(checkOperations(invocation));
+        findings.addAll(checkBackups(invocation, facts.status()));
+        return findings;
     }
 
     /** @param id of the node that something is about, {@code null} for the whole cluster */
-    private static boolean isSubject(String id, ClusterFacts examination) {
-        return id == null
-                || examination.nodes().stream().anyMatch(node -> node.id().equals(id));
+    private static boolean isInScope(String id, ClusterFacts facts) {
+        return id == null || facts.nodes().stream().anyMatch(node -> node.id().equals(id));
     }
 
-    private static DoctorFinding complaint(Invocation invocation, ClusterFinding finding, ClusterFacts examination) {
+    private static DoctorFinding doctorFinding(Invocation invocation, ClusterFinding finding, ClusterFacts facts) {
         boolean down = finding.code().equals("NODE_DOWN");
         if (down && finding.evidence().contains(EXPIRED)) {
             return expired(finding.node());
         }
-        if (down && isHung(finding.node(), examination)) {
+        if (down && isHung(finding.node(), facts)) {
             return hung(finding);
         }
-        boolean starts = down && isStarting(finding.node(), examination);
-        DoctorFinding complaint = DoctorFinding.of(
+        boolean starting = down && isStarting(finding.node(), facts);
+        DoctorFinding doctorFinding = DoctorFinding.of(
                 finding.severity(),
                 finding.code(),
                 finding.node(),
-                starts ? "not responding yet: the service is starting" : finding.evidence(),
+                starting ? "not responding yet: the service is starting" : finding.evidence(),
                 null,
                 Optional.ofNullable(finding.remedy())
-                        .filter(remedy -> !starts && !HOST_HELPS.contains(finding.code()))
-                        .orElseGet(() -> remedy(finding, examination)),
-                PAGES.getOrDefault(finding.code(), GENERAL_PAGE));
+                        .filter(remedy -> !starting && !CODES_WITH_HOST_REMEDY.contains(finding.code()))
+                        .orElseGet(() -> remedy(finding, facts)),
+                RUNBOOKS.getOrDefault(finding.code(), DEFAULT_RUNBOOK));
         return finding.code().equals("NODE_DRAINED")
-                ? complaint.curedBy(
+                ? doctorFinding.withFix(
                         "undrain " + finding.node(),
                         () -> invocation
                                 .survey()
-                                .take()
+                                .collect()
                                 .node(finding.node())
                                 .ifPresent(node ->
                                         invocation.client().at(node.http()).undrain()))
-                : complaint;
+                : doctorFinding;
     }
 
     /** Its agent runs, but no member and no raftkvctl can talk to it, so none can say whether a restart is safe. */
@@ -141,10 +140,10 @@ final class ClusterChecks {
     }
 
     /** Whether it hangs together with all others, so that no restart can be proven safe. */
-    private static boolean isHung(String node, ClusterFacts examination) {
-        return examination.status().verdict() == ClusterVerdict.UNREACHABLE
-                && examination.status().node(node).filter(NodeStatus::isHung).isPresent()
-                && !isStarting(node, examination);
+    private static boolean isHung(String node, ClusterFacts facts) {
+        return facts.status().verdict() == ClusterVerdict.UNREACHABLE
+                && facts.status().node(node).filter(NodeStatus::isHung).isPresent()
+                && !isStarting(node, facts);
     }
 
     private static DoctorFinding hung(ClusterFinding finding) {
@@ -158,31 +157,31 @@ final class ClusterChecks {
                 "RaftNoLeader");
     }
 
-    private static boolean isStarting(String node, ClusterFacts examination) {
-        return examination.nodes().stream().anyMatch(each -> each.id().equals(node) && each.isStarting());
+    private static boolean isStarting(String node, ClusterFacts facts) {
+        return facts.nodes().stream().anyMatch(each -> each.id().equals(node) && each.isStarting());
     }
 
     /** Where the evidence is enough for {@code raftkvctl status}, and not for who looks for help. */
-    private static String remedy(ClusterFinding finding, ClusterFacts examination) {
+    private static String remedy(ClusterFinding finding, ClusterFacts facts) {
         return switch (finding.code()) {
             case "NODE_DOWN" -> "raftkvctl wait --for=healthy --timeout 15m";
             case "LAG" -> "raftkvctl wait --for=caught-up --timeout 30m";
             case "MEMBERSHIP_CHANGE" -> "raftkvctl wait --for=healthy --timeout 30m";
             case "MIXED_VERSIONS" -> "raftkvctl upgrade run --package FILE";
-            case "NO_VOTE" -> finding.remedy() == null ? null : askLeader(finding, examination);
+            case "NO_VOTE" -> finding.remedy() == null ? null : connectivityTestCommand(finding, facts);
             case "DISK", "DISK_RESERVE" ->
-                examination.node(finding.node()).orElseThrow().whatTakesTheSpace();
+                facts.node(finding.node()).orElseThrow().diskSpaceRemedy();
             default -> null;
         };
     }
 
     /** A command that tries the way that the leader's messages take. */
-    private static String askLeader(ClusterFinding finding, ClusterFacts examination) {
-        ClusterStatus status = examination.status();
+    private static String connectivityTestCommand(ClusterFinding finding, ClusterFacts facts) {
+        ClusterStatus status = facts.status();
         String address = status.node(finding.node()).orElseThrow().address();
         String attempt = "timeout 5 bash -c ': </dev/tcp/" + address.replaceFirst(":(\\d+)$", "/$1")
                 + "' && echo reached || echo not reached";
-        return examination.nodes().stream()
+        return facts.nodes().stream()
                 .filter(node -> node.id().equals(status.leader()))
                 .flatMap(node -> node.host().stream())
                 .findFirst()
@@ -192,10 +191,10 @@ final class ClusterChecks {
     }
 
     /** Each node counts those that it has seen. A leader on an overloaded machine is late, and others take its place. */
-    private static List<DoctorFinding> elections(List<NodeFacts> nodes) {
+    private static List<DoctorFinding> checkElections(List<NodeFacts> nodes) {
         long changes = nodes.stream()
                 .flatMap(node -> node.figures().stream())
-                .mapToLong(figures -> Math.round(figures.sum("raftkv_raft_recent_leader_changes")))
+                .mapToLong(metrics -> Math.round(metrics.sum("raftkv_raft_recent_leader_changes")))
                 .max()
                 .orElse(0);
         boolean overloaded = nodes.stream()
@@ -213,25 +212,25 @@ final class ClusterChecks {
     }
 
     private static List<DoctorFinding> settings(List<NodeFacts> nodes) {
-        List<DoctorFinding> complaints = new ArrayList<>();
+        List<DoctorFinding> findings = new ArrayList<>();
         ConfigComparison table = new ConfigComparison();
-        List<String> neverShortened = new ArrayList<>();
+        List<String> compactionDisabled = new ArrayList<>();
         for (NodeFacts node : nodes) {
             node.config().ifPresent(config -> {
                 table.addNode(node.id(), config);
                 if (config.settings().stream()
                         .anyMatch(setting -> setting.key().equals(COMPACTION) && "false".equals(setting.value()))) {
-                    neverShortened.add(node.id());
+                    compactionDisabled.add(node.id());
                 }
             });
         }
-        if (!neverShortened.isEmpty()) {
-            complaints.add(DoctorFinding.warning(
+        if (!compactionDisabled.isEmpty()) {
+            findings.add(DoctorFinding.warning(
                     "COMPACTION_OFF",
                     null,
-                    COMPACTION + " is false on " + String.join(", ", neverShortened),
+                    COMPACTION + " is false on " + String.join(", ", compactionDisabled),
                     "without compaction, the WAL will fill the disk",
-                    "raftkvctl config apply --set " + COMPACTION + "=true" + onlyOn(neverShortened),
+                    "raftkvctl config apply --set " + COMPACTION + "=true" + nodeOption(compactionDisabled),
                     "HighWALSegmentCount"));
         }
         List<SettingDifference> differences = table.differences().stream()
@@ -239,7 +238,7 @@ final class ClusterChecks {
                 .filter(difference -> !difference.values().containsValue(null)) // an older agent does not know the key
                 .toList();
         if (!differences.isEmpty()) {
-            complaints.add(DoctorFinding.warning(
+            findings.add(DoctorFinding.warning(
                     "SETTINGS_DIFFER",
                     null,
                     "the nodes differ in "
@@ -248,32 +247,34 @@ final class ClusterChecks {
                     "raftkvctl config diff; then, for example: raftkvctl config apply"
                             + differences.stream()
                                     .map(difference -> " --set " + difference.key() + "="
-                                            + (isPlain(usual(difference)) ? usual(difference) : "VALUE"))
+                                            + (isShellSafe(mostCommonValue(difference))
+                                                    ? mostCommonValue(difference)
+                                                    : "VALUE"))
                                     .collect(Collectors.joining())
-                            + onlyOn(differences.stream()
-                                    .flatMap(difference -> unusual(difference).stream())
+                            + nodeOption(differences.stream()
+                                    .flatMap(difference -> outlierNodes(difference).stream())
                                     .distinct()
                                     .toList()),
                     "config-diff"));
         }
-        return complaints;
+        return findings;
     }
 
     /** As an option: a node that needs no change need not be restarted for it. */
-    private static String onlyOn(List<String> nodes) {
+    private static String nodeOption(List<String> nodes) {
         return nodes.size() == 1 ? " --node " + nodes.get(0) : "";
     }
 
     /** What most nodes have; "" for none. */
-    private static String usual(SettingDifference difference) {
+    private static String mostCommonValue(SettingDifference difference) {
         Map<String, Long> counts = new TreeMap<>();
         difference.values().values().forEach(value -> counts.merge(text(value), 1L, Long::sum));
         return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
-    private static List<String> unusual(SettingDifference difference) {
+    private static List<String> outlierNodes(SettingDifference difference) {
         return difference.values().entrySet().stream()
-                .filter(each -> !text(each.getValue()).equals(usual(difference)))
+                .filter(each -> !text(each.getValue()).equals(mostCommonValue(difference)))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -283,18 +284,18 @@ final class ClusterChecks {
     }
 
     /** A secret is not known here, and other values may need quotes. */
-    private static boolean isPlain(String value) {
+    private static boolean isShellSafe(String value) {
         return value.matches("[A-Za-z0-9_.:/-]+");
     }
 
     /** Until it is over, no other change of the cluster is allowed from here. */
-    static Optional<DoctorFinding> halfClosed(List<NodeFacts> nodes) {
+    static Optional<DoctorFinding> checkPartlySecured(List<NodeFacts> nodes) {
         Set<String> ids = new TreeSet<>();
         Set<String> settings = new TreeSet<>();
         for (NodeFacts node : nodes) {
-            CLOSED.forEach((key, closed) -> node.config()
+            SECURED_SETTINGS.forEach((key, securedValue) -> node.config()
                     .flatMap(config -> config.value(key))
-                    .filter(value -> !value.equalsIgnoreCase(closed))
+                    .filter(value -> !value.equalsIgnoreCase(securedValue))
                     .ifPresent(value -> {
                         ids.add(node.id());
                         settings.add(key + ": " + value);
@@ -312,7 +313,7 @@ final class ClusterChecks {
                         "access"));
     }
 
-    private static List<DoctorFinding> operations(Invocation invocation) {
+    private static List<DoctorFinding> checkOperations(Invocation invocation) {
         try {
             return OperationRunner.store(invocation.environment()).list().stream()
                     .filter(stored -> stored.isUnfinished() && stored.pid().isEmpty())
@@ -338,21 +339,24 @@ final class ClusterChecks {
     /** The one that this command was allowed in with (RFC 7519, section 4.1.4). */
     private static Optional<DoctorFinding> token(Invocation invocation) {
         return invocation
-                .givenOptions()
+                .globalOptions()
                 .token(invocation.context(), invocation.environment())
-                .flatMap(ClusterChecks::end)
-                .map(end -> Duration.between(Instant.now(), end))
-                .filter(left -> left.compareTo(TOKEN_MIN) < 0)
-                .map(left -> DoctorFinding.warning(
+                .flatMap(ClusterChecks::expiry)
+                .map(expiry -> Duration.between(Instant.now(), expiry))
+                .filter(remaining -> remaining.compareTo(TOKEN_EXPIRY_WARNING) < 0)
+                .map(remaining -> DoctorFinding.warning(
                         "TOKEN",
                         null,
-                        "your token " + (left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left)),
+                        "your token "
+                                + (remaining.isNegative()
+                                        ? "has expired"
+                                        : "expires in " + HumanDuration.format(remaining)),
                         "scheduled jobs on this machine that use the token will fail",
                         "put a new token in the context's token file or in RAFTKVCTL_TOKEN",
-                        GENERAL_PAGE));
+                        DEFAULT_RUNBOOK));
     }
 
-    private static Optional<Instant> end(String token) {
+    private static Optional<Instant> expiry(String token) {
         String[] parts = token.split("\\.");
         if (parts.length != 3) {
             return Optional.empty();
@@ -369,49 +373,49 @@ final class ClusterChecks {
     }
 
     /** In the repositories that this machine knows, or copies backups to; others may be elsewhere. */
-    private static List<DoctorFinding> backups(Invocation invocation, ClusterStatus status) {
-        List<DoctorFinding> complaints = new ArrayList<>();
+    private static List<DoctorFinding> checkBackups(Invocation invocation, ClusterStatus status) {
+        List<DoctorFinding> findings = new ArrayList<>();
         if (status.clusterId() == null) {
-            return complaints;
+            return findings;
         }
-        Set<String> judged = new HashSet<>();
+        Set<String> checked = new HashSet<>();
         Map<String, NamedRepository> copies = new LinkedHashMap<>();
         for (NamedRepository location : invocation.contextStore().repositories()) {
             String remedy = "raftkvctl backup create --repo " + location.name();
-            if (judge(invocation, location, status.clusterId(), false, remedy, complaints)) {
-                judged.add(location.address().key());
+            if (checkRepository(invocation, location, status.clusterId(), false, remedy, findings)) {
+                checked.add(location.address().key());
                 ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, location))
                         .forEach(copy -> copies.put(
                                 "raftkvctl backup copy --repo " + location.name() + " --to " + copy.name(), copy));
             }
         }
         copies.forEach((remedy, copy) -> {
-            if (judged.add(copy.address().key())) {
-                judge(invocation, copy, status.clusterId(), true, remedy, complaints);
+            if (checked.add(copy.address().key())) {
+                checkRepository(invocation, copy, status.clusterId(), true, remedy, findings);
             }
         });
-        return complaints;
+        return findings;
     }
 
     /**
      * @param expected whether it should have backups of this cluster
      * @return whether it has some, or should have
      */
-    private static boolean judge(
+    private static boolean checkRepository(
             Invocation invocation,
             NamedRepository location,
             String clusterId,
             boolean expected,
             String remedy,
-            List<DoctorFinding> complaints) {
+            List<DoctorFinding> findings) {
         try {
             Repository repository = RepositoryOption.open(invocation, location);
             if (repository.ofCluster(clusterId).isEmpty() && !expected) {
                 return false;
             }
-            judge(location.name(), repository, clusterId, remedy, complaints);
+            checkRepository(location.name(), repository, clusterId, remedy, findings);
         } catch (IOException | CtlException e) {
-            complaints.add(DoctorFinding.failure(
+            findings.add(DoctorFinding.failure(
                     "REPOSITORY",
                     null,
                     "the repository " + location.name() + " cannot be read: " + ErrorMessages.of(e),
@@ -424,15 +428,15 @@ final class ClusterChecks {
         return true;
     }
 
-    private static void judge(
-            String name, Repository repository, String clusterId, String remedy, List<DoctorFinding> complaints)
+    private static void checkRepository(
+            String name, Repository repository, String clusterId, String remedy, List<DoctorFinding> findings)
             throws IOException {
-        Optional<Duration> age = CatalogEntry.newest(repository.proven().stream()
+        Optional<Duration> age = CatalogEntry.newest(repository.verifiedEntries().stream()
                         .filter(entry -> entry.clusterId().equals(clusterId))
                         .toList())
                 .map(entry -> Duration.between(Instant.ofEpochMilli(entry.createdMillis()), Instant.now()));
-        if (age.isEmpty() || age.get().compareTo(BACKUP_MAX) > 0) {
-            complaints.add(DoctorFinding.failure(
+        if (age.isEmpty() || age.get().compareTo(BACKUP_AGE_MAX) > 0) {
+            findings.add(DoctorFinding.failure(
                     "BACKUP_AGE",
                     null,
                     "the newest verified backup in " + name + " is "
@@ -445,11 +449,11 @@ final class ClusterChecks {
                         repository.lastDrills().of(Optional.of(clusterId)).good())
                 .map(good ->
                         Duration.between(Instant.ofEpochMilli(good.outcome().atMillis()), Instant.now()));
-        if (drill.isPresent() && drill.get().compareTo(DRILL_MAX) > 0) {
-            complaints.add(DoctorFinding.warning(
+        if (drill.isPresent() && drill.get().compareTo(DRILL_AGE_MAX) > 0) {
+            findings.add(DoctorFinding.warning(
                     "DRILL_AGE",
                     null,
-                    "the last restore drill from " + name + " was " + HumanDuration.of(drill.get()) + " ago",
+                    "the last restore drill from " + name + " was " + HumanDuration.format(drill.get()) + " ago",
                     "no recent drill has verified that the backups can be restored",
                     "raftkvctl backup drill --repo " + name,
                     "DrillTooOld"));

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseResponse> work, List<String> silences) {
     /** An agent that does not answer by then is not waited for. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     Optional<NodeFacts> node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
@@ -56,25 +56,25 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
      * @param hosts whether to look at the machines as well
      */
     static ClusterFacts of(Invocation invocation, Optional<String> only, Duration interval, boolean hosts) {
-        ClusterStatus clusterStatus = invocation.survey().takeTwice();
+        ClusterStatus clusterStatus = invocation.survey().collectWithRetry();
         List<NodeStatus> nodes = clusterStatus.nodes().stream()
                 .filter(node -> only.isEmpty() || only.get().equals(node.id()))
                 .toList();
         List<String> silences = new ArrayList<>();
-        List<NodeFacts> facts = Parallel.each(nodes, node -> look(invocation, node, interval, hosts, silences));
-        Optional<LeaseResponse> work = told(invocation.client()::lease).filter(LeaseResponse::held);
+        List<NodeFacts> facts = Parallel.map(nodes, node -> inspect(invocation, node, interval, hosts, silences));
+        Optional<LeaseResponse> work = tryGet(invocation.client()::lease).filter(LeaseResponse::held);
         return new ClusterFacts(clusterStatus, facts, work, List.copyOf(silences));
     }
 
-    private static NodeFacts look(
+    private static NodeFacts inspect(
             Invocation invocation, NodeStatus node, Duration interval, boolean hosts, List<String> silences) {
         Optional<MetricsSample> first = Optional.empty();
         Optional<MetricsSample> second = Optional.empty();
         Optional<ConfigResponse> config = Optional.empty();
         if (node.isUp() && node.http() != null) {
-            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
-            first = told(() -> MetricsSample.parse(agent.metrics()));
-            config = told(agent::config);
+            AgentClient agent = invocation.agentOf(node).withTimeout(RESPONSE_TIMEOUT);
+            first = tryGet(() -> MetricsSample.parse(agent.metrics()));
+            config = tryGet(agent::config);
         }
         Optional<NodeEntry> entry = hosts ? invocation.context().node(node.id()) : Optional.empty();
         Optional<ServiceStatus> service = Optional.empty();
@@ -82,22 +82,22 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
         Optional<HostFacts> host = Optional.empty();
         if (entry.isPresent()) {
             try {
-                HostService found = invocation.hosts().service(entry.get());
-                service = Optional.of(found.status());
+                HostService nodeService = invocation.hosts().service(entry.get());
+                service = Optional.of(nodeService.status());
                 lastWords = service.filter(status -> status.isDown() || status.state() == ServiceState.STARTING)
-                        .flatMap(down -> ExitReason.of(found));
-                host = Optional.of(HostFacts.at(invocation.hosts(), entry.get(), ports(entry.get(), node)));
+                        .flatMap(down -> ExitReason.of(nodeService));
+                host = Optional.of(HostFacts.collect(invocation.hosts(), entry.get(), ports(entry.get(), node)));
             } catch (CtlException e) {
                 synchronized (silences) {
-                    String why = e.getMessage().replace(node.id() + ": ", "");
-                    silences.add(node.id() + ": host checks were skipped: " + why);
+                    String reason = e.getMessage().replace(node.id() + ": ", "");
+                    silences.add(node.id() + ": host checks were skipped: " + reason);
                 }
             }
         }
         if (first.isPresent()) {
             pause(interval);
-            AgentClient agent = invocation.agentOf(node).withTimeout(ANSWER_MAX);
-            second = told(() -> MetricsSample.parse(agent.metrics()));
+            AgentClient agent = invocation.agentOf(node).withTimeout(RESPONSE_TIMEOUT);
+            second = tryGet(() -> MetricsSample.parse(agent.metrics()));
         }
         MetricsSample earlier = first.orElse(null);
         return new NodeFacts(
@@ -120,10 +120,10 @@ record ClusterFacts(ClusterStatus status, List<NodeFacts> nodes, Optional<LeaseR
         return ports;
     }
 
-    private static <T> Optional<T> told(Supplier<T> question) {
+    private static <T> Optional<T> tryGet(Supplier<T> request) {
         try {
-            return Optional.of(question.get());
-        } catch (CtlException notTold) {
+            return Optional.of(request.get());
+        } catch (CtlException unavailable) {
             return Optional.empty();
         }
     }

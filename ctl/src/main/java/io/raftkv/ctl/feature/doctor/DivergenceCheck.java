@@ -15,37 +15,40 @@ import java.util.TreeMap;
  * has seen, so a report alone accuses nobody.
  */
 final class DivergenceCheck {
-    private static final String HASH = "hash.";
-    private static final String PAGE = "RaftReplicaDivergence";
+    private static final String HASH_PREFIX = "hash.";
+    private static final String RUNBOOK = "RaftReplicaDivergence";
 
     private DivergenceCheck() {}
 
-    static boolean isAbout(HealthProblem problem) {
+    static boolean isDivergence(HealthProblem problem) {
         return problem.code().equals(HealthProblem.REPLICAS_DIFFER)
                 || problem.code().equals(HealthProblem.DIVERGED);
     }
 
     static List<DoctorFinding> of(ClusterStatus status) {
-        TreeMap<Long, Map<String, String>> seen = new TreeMap<>();
+        TreeMap<Long, Map<String, String>> hashesByIndex = new TreeMap<>();
         status.nodes().stream()
                 .flatMap(node -> node.problems().stream())
                 .filter(problem -> problem.code().equals(HealthProblem.REPLICAS_DIFFER))
                 .forEach(report -> {
-                    Map<String, String> hashes =
-                            seen.computeIfAbsent(Long.valueOf(report.details().get("index")), index -> new TreeMap<>());
+                    Map<String, String> hashes = hashesByIndex.computeIfAbsent(
+                            Long.valueOf(report.details().get("index")), index -> new TreeMap<>());
                     report.details().forEach((name, value) -> {
-                        if (name.startsWith(HASH)) {
-                            hashes.put(name.substring(HASH.length()), value);
+                        if (name.startsWith(HASH_PREFIX)) {
+                            hashes.put(name.substring(HASH_PREFIX.length()), value);
                         }
                     });
                 });
-        return seen.isEmpty()
+        return hashesByIndex.isEmpty()
                 ? List.of()
-                : judge(status, seen.lastKey(), seen.lastEntry().getValue());
+                : evaluate(
+                        status,
+                        hashesByIndex.lastKey(),
+                        hashesByIndex.lastEntry().getValue());
     }
 
-    private static List<DoctorFinding> judge(ClusterStatus status, long index, Map<String, String> hashes) {
-        Optional<String> right = hashes.values().stream()
+    private static List<DoctorFinding> evaluate(ClusterStatus status, long index, Map<String, String> hashes) {
+        Optional<String> majorityHash = hashes.values().stream()
                 .filter(hash -> hashes.keySet().stream()
                                 .filter(id -> hashes.get(id).equals(hash))
                                 .filter(id -> status.node(id)
@@ -54,22 +57,22 @@ final class DivergenceCheck {
                                 .count()
                         >= new Quorum(status.voters()).majority())
                 .findFirst();
-        if (right.isEmpty()) {
-            return List.of(undecided(status, index, hashes.keySet()));
+        if (majorityHash.isEmpty()) {
+            return List.of(noMajority(status, index, hashes.keySet()));
         }
         return hashes.keySet().stream()
-                .filter(id -> !hashes.get(id).equals(right.get()))
+                .filter(id -> !hashes.get(id).equals(majorityHash.get()))
                 .map(id -> DoctorFinding.failure(
                         "DATA_DIFFERS",
                         id,
                         "this node's data differs from the majority's at log index " + index,
                         "this node may have returned incorrect data to clients",
                         "raftkvctl replace " + id,
-                        PAGE))
+                        RUNBOOK))
                 .toList();
     }
 
-    private static DoctorFinding undecided(ClusterStatus status, long index, Set<String> nodes) {
+    private static DoctorFinding noMajority(ClusterStatus status, long index, Set<String> nodes) {
         String other = nodes.stream()
                 .filter(id -> !id.equals(status.leader()))
                 .findFirst()
@@ -81,6 +84,6 @@ final class DivergenceCheck {
                 "there is no majority to determine which data is correct, and reads return different"
                         + " results on different nodes",
                 "raftkvctl node drain " + other + "   # then all clients read from the leader",
-                PAGE);
+                RUNBOOK);
     }
 }

@@ -45,11 +45,11 @@ import picocli.CommandLine.Option;
         },
         footer = {"raftkvctl doctor", "raftkvctl doctor --node node2", "raftkvctl doctor --fix"})
 public final class DoctorCommand extends CtlCommand {
-    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(3);
     private static final int INDENT = 5;
 
     /** An election or a busy machine can cause these for a moment. They are faults if a second look finds them, too. */
-    private static final Set<String> MAY_PASS = Set.of(
+    private static final Set<String> TRANSIENT_CODES = Set.of(
             "NO_LEADER",
             "NO_MEMBER",
             "NO_VOTE",
@@ -88,183 +88,180 @@ public final class DoctorCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterFacts examination;
-        List<DoctorFinding> complaints;
+        ClusterFacts facts;
+        List<DoctorFinding> findings;
         List<String> remarks;
         try (ProgressBar progress =
                 invocation.output().waiting("examining " + invocation.context().name())) {
             progress.tick();
-            examination = examine(invocation);
-            complaints = complaints(invocation, examination);
-            if (complaints.stream().anyMatch(complaint -> MAY_PASS.contains(complaint.code()))) {
-                examination = examine(invocation);
-                complaints = complaints(invocation, examination);
+            facts = collectFacts(invocation);
+            findings = findings(invocation, facts);
+            if (findings.stream().anyMatch(finding -> TRANSIENT_CODES.contains(finding.code()))) {
+                facts = collectFacts(invocation);
+                findings = findings(invocation, facts);
             }
-            HistoryCheckResult past = HistoryChecks.of(
-                    examination, NodeHistories.of(invocation, examination), complaints, ZoneId.systemDefault());
-            complaints = past.complaints();
-            remarks = Stream.concat(examination.remarks().stream(), past.remarks().stream())
+            HistoryCheckResult history =
+                    HistoryChecks.of(facts, NodeHistories.of(invocation, facts), findings, ZoneId.systemDefault());
+            findings = history.complaints();
+            remarks = Stream.concat(facts.remarks().stream(), history.remarks().stream())
                     .toList();
         }
         invocation.print(report(
-                examination,
-                complaints,
+                facts,
+                findings,
                 remarks,
-                ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, examination.status())));
-        if (fix && !complaints.isEmpty()) {
-            cure(invocation, complaints);
-        } else if (!cures(complaints).isEmpty()) {
-            invocation.say("raftkvctl doctor --fix can repair some of these problems; it shows its plan first");
+                ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, facts.status())));
+        if (fix && !findings.isEmpty()) {
+            repair(invocation, findings);
+        } else if (!fixes(findings).isEmpty()) {
+            invocation.info("raftkvctl doctor --fix can repair some of these problems; it shows its plan first");
         }
-        return complaints.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        return findings.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 
     @Override
-    protected boolean changes() {
-        return fix && super.changes();
+    protected boolean isMutating() {
+        return fix && super.isMutating();
     }
 
-    private ClusterFacts examine(Invocation invocation) {
-        ClusterFacts examination = ClusterFacts.of(invocation, Optional.ofNullable(node), INTERVAL, !noHosts);
-        if (node != null && examination.nodes().isEmpty()) {
+    private ClusterFacts collectFacts(Invocation invocation) {
+        ClusterFacts facts = ClusterFacts.of(invocation, Optional.ofNullable(node), SAMPLE_INTERVAL, !noHosts);
+        if (node != null && facts.nodes().isEmpty()) {
             throw new CtlException(ExitCode.NOT_FOUND, "there is no node '" + node + "'", "raftkvctl node list");
         }
-        return examination;
+        return facts;
     }
 
     /** The worst first, and each fault once. */
-    private static List<DoctorFinding> complaints(Invocation invocation, ClusterFacts examination) {
-        List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, examination));
-        for (NodeFacts each : examination.nodes()) {
+    private static List<DoctorFinding> findings(Invocation invocation, ClusterFacts facts) {
+        List<DoctorFinding> all = new ArrayList<>(ClusterChecks.of(invocation, facts));
+        for (NodeFacts each : facts.nodes()) {
             all.addAll(AgentChecks.of(invocation, each));
             all.addAll(HostChecks.of(invocation, each));
         }
-        Set<String> found = all.stream()
-                .map(complaint -> complaint.code() + complaint.node())
-                .collect(Collectors.toSet());
-        all.removeIf(complaint -> isExplained(complaint, examination, found));
-        all.sort(Comparator.comparing(complaint -> complaint.severity() == FindingSeverity.FAILURE ? 0 : 1));
+        Set<String> findingKeys =
+                all.stream().map(finding -> finding.code() + finding.node()).collect(Collectors.toSet());
+        all.removeIf(finding -> isExplained(finding, facts, findingKeys));
+        all.sort(Comparator.comparing(finding -> finding.severity() == FindingSeverity.FAILURE ? 0 : 1));
         return all;
     }
 
     /**
      * Whether another complaint, or the work of somebody, says why this is so.
      *
-     * @param found code and node of each complaint
+     * @param findingKeys code and node of each complaint
      */
-    private static boolean isExplained(DoctorFinding complaint, ClusterFacts examination, Set<String> found) {
-        String node = complaint.node();
-        return switch (complaint.code()) {
+    private static boolean isExplained(DoctorFinding finding, ClusterFacts facts, Set<String> findingKeys) {
+        String node = finding.node();
+        return switch (finding.code()) {
             case "NODE_DOWN" ->
-                Stream.of("SERVICE_DOWN", "PORT_TAKEN", "DATA_OWNER").anyMatch(code -> found.contains(code + node));
+                Stream.of("SERVICE_DOWN", "PORT_TAKEN", "DATA_OWNER")
+                        .anyMatch(code -> findingKeys.contains(code + node));
             case "NODE_DEGRADED" -> {
-                List<HealthProblem> problems = examination
-                        .status()
-                        .node(node)
-                        .map(NodeStatus::problems)
-                        .orElse(List.of());
-                boolean waits =
+                List<HealthProblem> problems =
+                        facts.status().node(node).map(NodeStatus::problems).orElse(List.of());
+                boolean awaitingLeader =
                         problems.stream().allMatch(problem -> problem.code().equals(HealthProblem.NO_LEADER));
-                yield waits && (found.contains("NO_LEADER" + null) || found.contains("NO_VOTE" + node))
-                        || problems.size() == 1 && found.contains("DISK_RESERVE" + node)
-                        || problems.stream().allMatch(DivergenceCheck::isAbout)
-                                && found.stream().anyMatch(code -> code.startsWith("DATA_DIFFERS"));
+                yield awaitingLeader
+                                && (findingKeys.contains("NO_LEADER" + null) || findingKeys.contains("NO_VOTE" + node))
+                        || problems.size() == 1 && findingKeys.contains("DISK_RESERVE" + node)
+                        || problems.stream().allMatch(DivergenceCheck::isDivergence)
+                                && findingKeys.stream().anyMatch(code -> code.startsWith("DATA_DIFFERS"));
             }
-            case "NO_VOTE" -> found.contains("DATA_DIFFERS" + node);
-            case "EVEN_VOTERS", "HALF_CLOSED" -> examination.work().isPresent();
-            case "LAG" -> found.contains("MEMBERSHIP_CHANGE" + node);
-            case "WRITES_FAIL" -> found.contains("NODE_DRAINED" + node);
+            case "NO_VOTE" -> findingKeys.contains("DATA_DIFFERS" + node);
+            case "EVEN_VOTERS", "HALF_CLOSED" -> facts.work().isPresent();
+            case "LAG" -> findingKeys.contains("MEMBERSHIP_CHANGE" + node);
+            case "WRITES_FAIL" -> findingKeys.contains("NODE_DRAINED" + node);
             default -> false;
         };
     }
 
     private static CommandReport report(
-            ClusterFacts examination, List<DoctorFinding> complaints, List<String> remarks, List<ClusterNote> notes) {
-        boolean healthy = complaints.isEmpty();
+            ClusterFacts facts, List<DoctorFinding> findings, List<String> remarks, List<ClusterNote> notes) {
+        boolean healthy = findings.isEmpty();
         CommandReport report = CommandReport.of(
                 "DoctorReport",
-                new DoctorReport(
-                        healthy, examination.nodes().size(), complaints, remarks, examination.silences(), notes));
-        for (DoctorFinding complaint : complaints) {
-            boolean failure = complaint.severity() == FindingSeverity.FAILURE;
-            report.sentence(
+                new DoctorReport(healthy, facts.nodes().size(), findings, remarks, facts.silences(), notes));
+        for (DoctorFinding finding : findings) {
+            boolean failure = finding.severity() == FindingSeverity.FAILURE;
+            report.wrappedLine(
                     INDENT,
                     failure ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
-                    complaint.code(),
-                    complaint.node() == null ? "" : " " + complaint.node(),
+                    finding.code(),
+                    finding.node() == null ? "" : " " + finding.node(),
                     ": ",
-                    complaint.evidence());
-            ProblemStartTimes.inWords(complaint.finding())
-                    .filter(since -> !complaint.evidence().contains(since))
+                    finding.evidence());
+            ProblemStartTimes.format(finding.finding())
+                    .filter(since -> !finding.evidence().contains(since))
                     .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
-            if (complaint.meaning() != null) {
-                report.sentence(INDENT, "     " + complaint.meaning());
+            if (finding.meaning() != null) {
+                report.wrappedLine(INDENT, "     " + finding.meaning());
             }
-            if (complaint.remedy() != null) {
-                report.line(Cell.of("     try: ", TextStyle.FAINT), complaint.remedy());
+            if (finding.remedy() != null) {
+                report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
             }
-            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + complaint.page())
-                    .name(complaint.code());
+            report.line(Cell.of("     more: ", TextStyle.FAINT), "raftkvctl runbook show " + finding.page())
+                    .name(finding.code());
         }
         notes.forEach(note -> note.addTo(report));
-        Stream.concat(remarks.stream(), examination.silences().stream())
-                .forEach(line -> report.sentence(INDENT, Cell.of("     " + line, TextStyle.FAINT)));
-        String nodes = examination.nodes().size() + (examination.nodes().size() == 1 ? " node" : " nodes");
+        Stream.concat(remarks.stream(), facts.silences().stream())
+                .forEach(line -> report.wrappedLine(INDENT, Cell.of("     " + line, TextStyle.FAINT)));
+        String nodes = facts.nodes().size() + (facts.nodes().size() == 1 ? " node" : " nodes");
         return report.line(
-                healthy ? health(examination) : complaints.size() + " found",
-                "  " + nodes + " of " + examination.status().name() + " examined");
+                healthy ? health(facts) : findings.size() + " found",
+                "  " + nodes + " of " + facts.status().name() + " examined");
     }
 
-    private static Cell health(ClusterFacts examination) {
-        return examination.silences().isEmpty()
+    private static Cell health(ClusterFacts facts) {
+        return facts.silences().isEmpty()
                 ? Cell.of("no problems found", TextStyle.GOOD)
                 : Cell.of("no problems found, but some checks were skipped", TextStyle.WARNING);
     }
 
     /** Whoever drained a node that something else is wrong with had a reason. */
-    private static List<AutomaticFix> cures(List<DoctorFinding> complaints) {
-        return complaints.stream()
-                .filter(complaint -> !complaint.code().equals("NODE_DRAINED")
-                        || complaints.stream()
+    private static List<AutomaticFix> fixes(List<DoctorFinding> findings) {
+        return findings.stream()
+                .filter(finding -> !finding.code().equals("NODE_DRAINED")
+                        || findings.stream()
                                 .noneMatch(other -> other.severity() == FindingSeverity.FAILURE
-                                        && Objects.equals(other.node(), complaint.node())))
-                .flatMap(complaint -> complaint.cure().stream())
+                                        && Objects.equals(other.node(), finding.node())))
+                .flatMap(finding -> finding.cure().stream())
                 .toList();
     }
 
-    private void cure(Invocation invocation, List<DoctorFinding> complaints) throws IOException {
-        List<AutomaticFix> cures = cures(complaints);
-        if (cures.isEmpty()) {
-            invocation.say("none of these problems can be repaired automatically");
+    private void repair(Invocation invocation, List<DoctorFinding> findings) throws IOException {
+        List<AutomaticFix> fixes = fixes(findings);
+        if (fixes.isEmpty()) {
+            invocation.info("none of these problems can be repaired automatically");
             return;
         }
-        requireNobodyAtWork(invocation);
-        List<String> steps = cures.stream().map(AutomaticFix::words).distinct().toList();
+        requireLeaseFree(invocation);
+        List<String> steps = fixes.stream().map(AutomaticFix::words).distinct().toList();
         Plan plan = new Plan("Repair " + invocation.context().name(), steps, List.of());
-        if (!new Confirmation(invocation, change).permits(plan)) {
+        if (!new Confirmation(invocation, change).confirm(plan)) {
             return;
         }
         for (String step : steps) {
-            AutomaticFix cure = cures.stream()
+            AutomaticFix repair = fixes.stream()
                     .filter(each -> each.words().equals(step))
                     .findFirst()
                     .orElseThrow();
             try {
-                cure.action().run();
-                invocation.done(step);
+                repair.action().run();
+                invocation.success(step);
             } catch (CtlException e) {
                 invocation.output().failed(step + ": " + e.getMessage());
             }
         }
-        invocation.say("to check again: raftkvctl doctor");
+        invocation.info("to check again: raftkvctl doctor");
     }
 
     /** A service that is down may be so because somebody is restoring or restarting the nodes. */
-    private static void requireNobodyAtWork(Invocation invocation) {
+    private static void requireLeaseFree(Invocation invocation) {
         LeaseResponse lease;
         try {
             lease = invocation.client().lease();
-        } catch (CtlException nobodyCanTell) {
+        } catch (CtlException leaseUnknown) {
             return;
         }
         if (lease.held()) {

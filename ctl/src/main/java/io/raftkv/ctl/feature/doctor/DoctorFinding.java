@@ -44,7 +44,7 @@ record DoctorFinding(
         return new DoctorFinding(finding, meaning, page, Optional.empty());
     }
 
-    DoctorFinding curedBy(String words, Runnable action) {
+    DoctorFinding withFix(String words, Runnable action) {
         return new DoctorFinding(finding, meaning, page, Optional.of(new AutomaticFix(words, action)));
     }
 
@@ -52,7 +52,7 @@ record DoctorFinding(
         return new DoctorFinding(finding.since(time), meaning, page, cure);
     }
 
-    DoctorFinding adding(String moreEvidence) {
+    DoctorFinding withEvidence(String moreEvidence) {
         HealthProblem problem = new HealthProblem(code(), evidence() + "; " + moreEvidence, remedy());
         return new DoctorFinding(
                 new ClusterFinding(severity(), node(), problem, finding.sinceMillis()), meaning, page, cure);

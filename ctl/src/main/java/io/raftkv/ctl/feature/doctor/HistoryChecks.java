@@ -27,18 +27,18 @@ import java.util.stream.Collectors;
 /** What the nodes' past adds: since when a fault has lasted, what is not as it usually is, and what will be full. */
 final class HistoryChecks {
     /** Two spells that began this close to each other are taken for cause and effect. */
-    private static final Duration TOGETHER = Duration.ofMinutes(5);
+    private static final Duration CORRELATION_WINDOW = Duration.ofMinutes(5);
     /** With these, it is no news that requests fail. */
-    private static final List<String> REFUSING =
+    private static final List<String> REJECTION_CODES =
             List.of("NO_LEADER", "DISK_RESERVE", "NODE_DRAINED", "ALL_DRAINED", "WRITES_FAIL");
 
-    private final ClusterFacts examination;
+    private final ClusterFacts facts;
     private final ClusterStatus status;
-    private final NodeHistories memories;
+    private final NodeHistories histories;
     private final Instant now;
     private final ZoneId zone;
-    private final List<Degradation> rises = new ArrayList<>();
-    private final List<DoctorFinding> complaints = new ArrayList<>();
+    private final List<Degradation> degradations = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
 
     /** @param node {@code null} for the whole cluster */
@@ -50,120 +50,132 @@ final class HistoryChecks {
 
     private record NodeForecast(NodeFacts node, Full full) {}
 
-    private HistoryChecks(ClusterFacts examination, NodeHistories memories, ZoneId zone) {
-        this.examination = examination;
-        this.status = examination.status();
-        this.memories = memories;
-        this.now = memories.now();
+    private HistoryChecks(ClusterFacts facts, NodeHistories histories, ZoneId zone) {
+        this.facts = facts;
+        this.status = facts.status();
+        this.histories = histories;
+        this.now = histories.now();
         this.zone = zone;
     }
 
     static HistoryCheckResult of(
-            ClusterFacts examination, NodeHistories memories, List<DoctorFinding> found, ZoneId zone) {
-        HistoryChecks checks = new HistoryChecks(examination, memories, zone);
-        checks.findRises();
-        checks.date(found);
-        checks.rises.forEach(checks::judge);
-        checks.disks();
-        checks.heaps();
-        checks.missing();
-        return new HistoryCheckResult(checks.complaints, checks.remarks);
+            ClusterFacts facts, NodeHistories histories, List<DoctorFinding> existing, ZoneId zone) {
+        HistoryChecks checks = new HistoryChecks(facts, histories, zone);
+        checks.findDegradations();
+        checks.addStartTimes(existing);
+        checks.degradations.forEach(checks::report);
+        checks.forecastDisks();
+        checks.forecastHeaps();
+        checks.noteMissingHistory();
+        return new HistoryCheckResult(checks.findings, checks.remarks);
     }
 
     /** Effects come before their causes. */
-    private void findRises() {
-        IndicatorBaselines vitals = new IndicatorBaselines(memories.minutes());
-        for (Indicator vital : Indicator.values()) {
-            if (vital == Indicator.DISK) {
-                examination.nodes().stream()
+    private void findDegradations() {
+        IndicatorBaselines indicatorBaselines = new IndicatorBaselines(histories.minutes());
+        for (Indicator indicator : Indicator.values()) {
+            if (indicator == Indicator.DISK) {
+                facts.nodes().stream()
                         .filter(node -> node.status().isUp())
-                        .forEach(node -> findRise(node.id(), vitals.ofNode(node.id(), vital)));
+                        .forEach(node -> findDegradation(node.id(), indicatorBaselines.ofNode(node.id(), indicator)));
             } else {
-                findRise(null, vitals.ofCluster(vital));
+                findDegradation(null, indicatorBaselines.ofCluster(indicator));
             }
         }
     }
 
-    private void findRise(String node, Baseline course) {
-        course.spell(now).ifPresent(spell -> rises.add(new Degradation(node, spell, course.standing(spell, now))));
+    private void findDegradation(String node, Baseline baseline) {
+        baseline.anomaly(now)
+                .ifPresent(
+                        anomaly -> degradations.add(new Degradation(node, anomaly, baseline.classify(anomaly, now))));
     }
 
-    private void date(List<DoctorFinding> found) {
-        ProblemStartTimes onsets = new ProblemStartTimes(status, memories.minutes(), memories.hours(), now);
-        for (DoctorFinding complaint : found) {
-            complaints.add(rises.stream()
-                    .filter(rise -> isAbout(complaint, rise))
+    private void addStartTimes(List<DoctorFinding> existing) {
+        ProblemStartTimes problemStartTimes =
+                new ProblemStartTimes(status, histories.minutes(), histories.hours(), now);
+        for (DoctorFinding finding : existing) {
+            findings.add(degradations.stream()
+                    .filter(degradation -> isAbout(finding, degradation))
                     .findFirst()
-                    .map(rise ->
-                            complaint.adding(story(rise)).since(rise.spell().since()))
-                    .or(() -> onsets.of(complaint.finding()).map(complaint::since))
-                    .orElse(complaint));
+                    .map(degradation -> finding.withEvidence(describe(degradation))
+                            .since(degradation.spell().since()))
+                    .or(() -> problemStartTimes.of(finding.finding()).map(finding::since))
+                    .orElse(finding));
         }
     }
 
     /** Whether a fixed limit has caught the same thing. */
-    private static boolean isAbout(DoctorFinding complaint, Degradation rise) {
-        return switch (rise.vital()) {
-            case PUTS -> complaint.code().equals("WRITE_LATENCY");
+    private static boolean isAbout(DoctorFinding finding, Degradation degradation) {
+        return switch (degradation.vital()) {
+            case PUTS -> finding.code().equals("WRITE_LATENCY");
             case GETS -> false;
-            case DISK -> complaint.code().equals("SLOW_DISK") && rise.node().equals(complaint.node());
-            case NETWORK -> complaint.code().equals("SLOW_NETWORK");
-            case FAILURES -> complaint.code().equals("WRITES_FAIL");
+            case DISK ->
+                finding.code().equals("SLOW_DISK") && degradation.node().equals(finding.node());
+            case NETWORK -> finding.code().equals("SLOW_NETWORK");
+            case FAILURES -> finding.code().equals("WRITES_FAIL");
         };
     }
 
-    private void judge(Degradation rise) {
-        boolean told = complaints.stream()
-                        .anyMatch(complaint -> isAbout(complaint, rise)
-                                || rise.vital() == Indicator.FAILURES && REFUSING.contains(complaint.code()))
-                || rises.stream()
-                        .anyMatch(effect -> effect.standing() == rise.standing()
-                                && causes(effect).contains(rise)
-                                && !has("WRITE_LATENCY", null));
-        if (told || rise.standing() == AnomalyClassification.USUAL) {
+    private void report(Degradation degradation) {
+        boolean alreadyReported = findings.stream()
+                        .anyMatch(finding -> isAbout(finding, degradation)
+                                || degradation.vital() == Indicator.FAILURES
+                                        && REJECTION_CODES.contains(finding.code()))
+                || degradations.stream()
+                        .anyMatch(effect -> effect.standing() == degradation.standing()
+                                && causes(effect).contains(degradation)
+                                && !hasFinding("WRITE_LATENCY", null));
+        if (alreadyReported || degradation.standing() == AnomalyClassification.USUAL) {
             return;
         }
-        if (rise.standing() == AnomalyClassification.NEW) {
-            remarks.add((rise.node() == null ? "" : rise.node() + ": ") + story(rise)
+        if (degradation.standing() == AnomalyClassification.NEW) {
+            remarks.add((degradation.node() == null ? "" : degradation.node() + ": ") + describe(degradation)
                     + "; there is not enough history to determine whether this is normal");
         } else {
-            complaints.add(complaint(rise).since(rise.spell().since()));
+            findings.add(finding(degradation).since(degradation.spell().since()));
         }
     }
 
-    private DoctorFinding complaint(Degradation rise) {
-        return switch (rise.vital()) {
-            case PUTS -> unusual("PUTS_SLOWER", rise, "latency is much higher than usual for this time of day");
-            case GETS -> unusual("GETS_SLOWER", rise, "latency is much higher than usual for this time of day");
+    private DoctorFinding finding(Degradation degradation) {
+        return switch (degradation.vital()) {
+            case PUTS ->
+                anomalyFinding("PUTS_SLOWER", degradation, "latency is much higher than usual for this time of day");
+            case GETS ->
+                anomalyFinding("GETS_SLOWER", degradation, "latency is much higher than usual for this time of day");
             case DISK ->
-                unusual(
+                anomalyFinding(
                         "DISK_SLOWER",
-                        rise,
+                        degradation,
                         "writes are delayed whenever this node is the leader or is needed for quorum");
             case NETWORK ->
-                unusual("NETWORK_SLOWER", rise, "writes are delayed whenever that member is needed for quorum");
+                anomalyFinding(
+                        "NETWORK_SLOWER", degradation, "writes are delayed whenever that member is needed for quorum");
             case FAILURES ->
-                unusual("MORE_FAILURES", rise, "the failure rate is much higher than usual for this time of day");
+                anomalyFinding(
+                        "MORE_FAILURES",
+                        degradation,
+                        "the failure rate is much higher than usual for this time of day");
         };
     }
 
-    private DoctorFinding unusual(String code, Degradation rise, String meaning) {
-        return DoctorFinding.warning(code, rise.node(), story(rise), meaning, remedy(rise), "anomalies");
+    private DoctorFinding anomalyFinding(String code, Degradation degradation, String meaning) {
+        return DoctorFinding.warning(
+                code, degradation.node(), describe(degradation), meaning, remedy(degradation), "anomalies");
     }
 
-    private String remedy(Degradation rise) {
-        List<Degradation> causes = causes(rise);
+    private String remedy(Degradation degradation) {
+        List<Degradation> causes = causes(degradation);
         if (!causes.isEmpty()) {
             // Leadership can leave one slow disk behind, but not several.
-            return causes.size() == 1 ? remedy(causes.get(0)) : timeline(rise);
+            return causes.size() == 1 ? remedy(causes.get(0)) : timeline(degradation);
         }
-        return switch (rise.vital()) {
+        return switch (degradation.vital()) {
             case DISK ->
-                rise.node().equals(status.leader()) && status.voters() > 1
+                degradation.node().equals(status.leader()) && status.voters() > 1
                         ? "raftkvctl leader transfer"
-                        : examination.node(rise.node()).orElseThrow().whoUsesTheDisk();
+                        : facts.node(degradation.node()).orElseThrow().diskLoadRemedy();
             case NETWORK -> "check the network between " + leader() + " and the other nodes with ping or mtr";
-            case PUTS, GETS, FAILURES -> timeline(rise);
+            case PUTS, GETS, FAILURES -> timeline(degradation);
         };
     }
 
@@ -171,79 +183,83 @@ final class HistoryChecks {
         return status.leader().isEmpty() ? "the leader" : status.leader();
     }
 
-    private String timeline(Degradation rise) {
-        long minutes =
-                Duration.between(rise.spell().since(), now).plus(TOGETHER).toMinutes() + 1;
+    private String timeline(Degradation degradation) {
+        long minutes = Duration.between(degradation.spell().since(), now)
+                        .plus(CORRELATION_WINDOW)
+                        .toMinutes()
+                + 1;
         return "raftkvctl timeline --since " + (minutes < 120 ? minutes + "m" : (minutes + 59) / 60 + "h")
                 + "   # shows other events at that time";
     }
 
     /** The disks, and the network, that became slow when puts did. */
     private List<Degradation> causes(Degradation effect) {
-        return rises.stream()
-                .filter(rise -> effect.vital() == Indicator.PUTS
-                        && (rise.vital() == Indicator.DISK || rise.vital() == Indicator.NETWORK)
-                        && apart(rise, effect).compareTo(TOGETHER) <= 0)
+        return degradations.stream()
+                .filter(degradation -> effect.vital() == Indicator.PUTS
+                        && (degradation.vital() == Indicator.DISK || degradation.vital() == Indicator.NETWORK)
+                        && startGap(degradation, effect).compareTo(CORRELATION_WINDOW) <= 0)
                 .toList();
     }
 
-    private static Duration apart(Degradation one, Degradation other) {
+    private static Duration startGap(Degradation one, Degradation other) {
         return Duration.between(one.spell().since(), other.spell().since()).abs();
     }
 
-    private String story(Degradation rise) {
-        Anomaly spell = rise.spell();
-        String level = spell.vital().inWords(spell.level());
-        String present = switch (spell.vital()) {
+    private String describe(Degradation degradation) {
+        Anomaly anomaly = degradation.spell();
+        String level = anomaly.vital().format(anomaly.level());
+        String present = switch (anomaly.vital()) {
             case PUTS -> "p99 put latency is " + level;
             case GETS -> "p99 get latency is " + level;
             case DISK -> "p99 fsync latency is " + level;
             case NETWORK -> "the round-trip time from the leader to the slowest member is " + level;
             case FAILURES -> level + " of requests are rejected or fail";
         };
-        return present + ", up from " + spell.vital().inWords(spell.before()) + " before " + when(spell)
-                + causes(rise).stream().map(cause -> "; " + aside(cause, rise)).collect(Collectors.joining());
+        return present + ", up from " + anomaly.vital().format(anomaly.before()) + " before " + formatStart(anomaly)
+                + causes(degradation).stream()
+                        .map(cause -> "; " + describeCause(cause, degradation))
+                        .collect(Collectors.joining());
     }
 
-    private String aside(Degradation cause, Degradation effect) {
-        Anomaly spell = cause.spell();
+    private String describeCause(Degradation cause, Degradation effect) {
+        Anomaly anomaly = cause.spell();
         return (cause.node() == null ? "the network" : cause.node() + "'s disk") + " has been slow since "
-                + (apart(cause, effect).isZero() ? "the same minute" : when(spell)) + " ("
-                + spell.vital().inWords(spell.level()) + ", was "
-                + spell.vital().inWords(spell.before()) + ")";
+                + (startGap(cause, effect).isZero() ? "the same minute" : formatStart(anomaly)) + " ("
+                + anomaly.vital().format(anomaly.level()) + ", was "
+                + anomaly.vital().format(anomaly.before()) + ")";
     }
 
-    private String when(Anomaly spell) {
-        return ProblemStartTimes.inWords(spell.since(), now, zone);
+    private String formatStart(Anomaly anomaly) {
+        return ProblemStartTimes.format(anomaly.since(), now, zone);
     }
 
-    private void disks() {
+    private void forecastDisks() {
         List<NodeForecast> later = new ArrayList<>();
-        for (NodeFacts node : examination.nodes()) {
+        for (NodeFacts node : facts.nodes()) {
             long reserve = Objects.requireNonNullElse(node.status().diskReserveBytes(), 0L);
-            if (has("DISK_RESERVE", node.id())
+            if (hasFinding("DISK_RESERVE", node.id())
                     || !(CapacityForecast.ofDisk(hours(node), reserve) instanceof Full full)) {
                 continue;
             }
             if (full.isSoon(now)) {
-                complaints.add(DoctorFinding.warning(
+                findings.add(DoctorFinding.warning(
                         "DISK_FILLS",
                         node.id(),
-                        "the disk " + full.inWords(zone),
+                        "the disk " + full.describe(zone),
                         "the node cannot accept writes once the disk is full",
-                        node.whatTakesTheSpace(),
+                        node.diskSpaceRemedy(),
                         "DataDiskFillsIn14Days"));
             } else {
                 later.add(new NodeForecast(node, full));
             }
         }
-        remarkOnFirst("disk", later);
+        noteEarliest("disk", later);
     }
 
     /** A heap that is half empty may only be gathering garbage that no collection has had to remove yet. */
-    private void heaps() {
+    private void forecastHeaps() {
         List<NodeForecast> later = new ArrayList<>();
-        for (NodeFacts node : examination.nodes()) {
+        for (NodeFacts node : facts.nodes()) {
             List<HistorySample> hours = hours(node);
             if (!(CapacityForecast.ofMemory(hours) instanceof Full full)) {
                 continue;
@@ -252,10 +268,10 @@ final class HistoryChecks {
             long heapMax = last.get(HistoryMetric.HEAP_MAX_BYTES);
             if (full.isSoon(now) && 2 * last.get(HistoryMetric.HEAP_BYTES) > heapMax) {
                 // The heap is half of limits.memory, so this doubles it.
-                complaints.add(DoctorFinding.warning(
+                findings.add(DoctorFinding.warning(
                         "MEMORY_FILLS",
                         node.id(),
-                        "the heap " + full.inWords(zone),
+                        "the heap " + full.describe(zone),
                         "when the heap is full, the agent exits and its service restarts it",
                         "raftkvctl config apply --set limits.memory=" + (4 * heapMax >> 20) + "MiB --node " + node.id()
                                 + "   # if the host has enough memory",
@@ -264,45 +280,45 @@ final class HistoryChecks {
                 later.add(new NodeForecast(node, full));
             }
         }
-        remarkOnFirst("heap", later);
+        noteEarliest("heap", later);
     }
 
     /** All nodes hold the same data, so one date is enough. */
-    private void remarkOnFirst(String what, List<NodeForecast> later) {
+    private void noteEarliest(String resource, List<NodeForecast> later) {
         later.stream()
-                .min(Comparator.comparing(filling -> filling.full().likely()))
-                .ifPresent(first -> remarks.add(
-                        first.node().id() + ": the " + what + " " + first.full().inWords(zone)));
+                .min(Comparator.comparing(nodeForecast -> nodeForecast.full().likely()))
+                .ifPresent(first -> remarks.add(first.node().id() + ": the " + resource + " "
+                        + first.full().describe(zone)));
     }
 
     /** A node that is down has a finding of its own. */
-    private void missing() {
+    private void noteMissingHistory() {
         Map<String, List<String>> byReason = new TreeMap<>();
-        for (NodeHistory past : memories.minutes()) {
-            if (examination
-                    .node(past.id())
+        for (NodeHistory history : histories.minutes()) {
+            if (facts.node(history.id())
                     .map(NodeFacts::status)
                     .filter(NodeStatus::isUp)
                     .isPresent()) {
-                past.missing()
-                        .map(why -> why.equals(NodeHistory.TOO_OLD) ? why : "node history could not be read: " + why)
-                        .ifPresent(why -> byReason.computeIfAbsent(why, none -> new ArrayList<>())
-                                .add(past.id()));
+                history.missing()
+                        .map(reason -> reason.equals(NodeHistory.TOO_OLD)
+                                ? reason
+                                : "node history could not be read: " + reason)
+                        .ifPresent(reason -> byReason.computeIfAbsent(reason, none -> new ArrayList<>())
+                                .add(history.id()));
             }
         }
-        byReason.forEach((why, ids) -> remarks.add(String.join(", ", ids) + ": " + why));
+        byReason.forEach((reason, ids) -> remarks.add(String.join(", ", ids) + ": " + reason));
     }
 
     /** @param node {@code null} for any */
-    private boolean has(String code, String node) {
-        return complaints.stream()
-                .anyMatch(
-                        complaint -> complaint.code().equals(code) && (node == null || node.equals(complaint.node())));
+    private boolean hasFinding(String code, String node) {
+        return findings.stream()
+                .anyMatch(finding -> finding.code().equals(code) && (node == null || node.equals(finding.node())));
     }
 
     private List<HistorySample> hours(NodeFacts node) {
-        return memories.hours().stream()
-                .filter(past -> past.id().equals(node.id()))
+        return histories.hours().stream()
+                .filter(history -> history.id().equals(node.id()))
                 .findFirst()
                 .map(NodeHistory::samples)
                 .orElse(List.of());

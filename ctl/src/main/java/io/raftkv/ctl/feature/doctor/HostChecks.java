@@ -21,22 +21,22 @@ import java.util.stream.IntStream;
 
 /** What the machines say, also that of a node which does not start. */
 final class HostChecks {
-    private static final double CLOCKS_SECONDS = 1;
+    private static final double CLOCK_SKEW_MAX_SECONDS = 1;
     private static final int INODES_PERCENT = 90;
     private static final int RESTARTS = 3;
     /** The least that {@code limits.memory} may be. */
     private static final long MEMORY_MIN_MIB = 128;
 
     /** A service that has run for as long has got over what ended it before. */
-    private static final Duration STEADY = Duration.ofMinutes(30);
+    private static final Duration STABLE_UPTIME = Duration.ofMinutes(30);
 
-    private static final Duration CHOWN_MAX = Duration.ofMinutes(5);
-    private static final Duration START_MAX = Duration.ofMinutes(5);
+    private static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern LISTENER = Pattern.compile("(\\d+) (\\d+) (.+)");
-    private static final Pattern OLD = Pattern.compile("(-?\\d{1,15}) (\\d{1,15}) (.+)");
+    private static final Pattern OLD_DATA = Pattern.compile("(-?\\d{1,15}) (\\d{1,15}) (.+)");
 
     /** The agent begins with the file or the variable that is wrong. */
-    private static final Pattern OF_CONFIGURATION = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
+    private static final Pattern CONFIG_ERROR = Pattern.compile("(\\S+\\.ya?ml|\\S+:\\d+|RAFTKV_\\w+): .*");
 
     /** Disks that can tell how they are; volumes made of them cannot. */
     private static final Pattern DEVICE = Pattern.compile("\\bdev(?:ice)? ((?:sd|hd|nvme)[a-z0-9]+)");
@@ -44,7 +44,7 @@ final class HostChecks {
     private final Invocation invocation;
     private final NodeFacts node;
     private final String id;
-    private final List<DoctorFinding> complaints = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
 
     private HostChecks(Invocation invocation, NodeFacts node) {
         this.invocation = invocation;
@@ -55,12 +55,12 @@ final class HostChecks {
     static List<DoctorFinding> of(Invocation invocation, NodeFacts node) {
         HostChecks checks = new HostChecks(invocation, node);
         node.host().ifPresent(checks::machine); // first: a service needs its data before it is started
-        node.service().ifPresent(checks::service);
-        return checks.complaints;
+        node.service().ifPresent(checks::checkService);
+        return checks.findings;
     }
 
-    private void service(ServiceStatus status) {
-        if (node.status().isUp() || !(status.isDown() || node.endsAtEachStart())) {
+    private void checkService(ServiceStatus status) {
+        if (node.status().isUp() || !(status.isDown() || node.isCrashLooping())) {
             return;
         }
         Optional<Matcher> listener = node.host()
@@ -70,7 +70,7 @@ final class HostChecks {
         if (listener.isPresent()) {
             Matcher other = listener.get();
             String kill = node.host().orElseThrow().byHand().apply("kill " + other.group(2));
-            complaints.add(DoctorFinding.failure(
+            findings.add(DoctorFinding.failure(
                     "PORT_TAKEN",
                     id,
                     "port " + other.group(1) + " is used by another program: " + other.group(3) + ", process "
@@ -81,14 +81,14 @@ final class HostChecks {
             return;
         }
         String evidence =
-                (node.endsAtEachStart() ? "the service is in a crash loop" : "the service is down: " + status.detail())
+                (node.isCrashLooping() ? "the service is in a crash loop" : "the service is down: " + status.detail())
                         + node.lastWords()
-                                .map(words -> "; the agent's last error: " + words.cause())
+                                .map(exitReason -> "; the agent's last error: " + exitReason.cause())
                                 .orElse("");
         Optional<String> remedy = node.lastWords().flatMap(ExitReason::remedy);
         String replacement = "raftkvctl replace " + id;
-        if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isAlone()) {
-            complaints.add(DoctorFinding.failure(
+        if (remedy.filter(text -> text.contains(replacement)).isPresent() && !isSingleNode()) {
+            findings.add(DoctorFinding.failure(
                     "SERVICE_DOWN",
                     id,
                     evidence,
@@ -98,43 +98,43 @@ final class HostChecks {
             return;
         }
         NodeEntry entry = entry();
-        Optional<String> first = obstacle(entry);
-        if (first.isPresent()) {
-            complaints.add(DoctorFinding.failure(
+        Optional<String> prerequisite = startPrerequisite(entry);
+        if (prerequisite.isPresent()) {
+            findings.add(DoctorFinding.failure(
                     "SERVICE_DOWN",
                     id,
                     evidence,
                     "the cause must be fixed before the node can start",
-                    first.get() + "; then: raftkvctl node start " + id,
+                    prerequisite.get() + "; then: raftkvctl node start " + id,
                     "ServiceDown"));
             return;
         }
-        complaints.add(DoctorFinding.failure(
+        findings.add(DoctorFinding.failure(
                         "SERVICE_DOWN",
                         id,
                         evidence,
                         node.lastWords().isPresent() ? null : "the end of the agent's log may show why it exited",
                         remedy.orElse("raftkvctl node logs " + id) + "; then: raftkvctl node start " + id,
                         "ServiceDown")
-                .curedBy(
+                .withFix(
                         "start the service of " + id,
-                        () -> invocation.hosts().service(entry).start(START_MAX)));
+                        () -> invocation.hosts().service(entry).start(START_TIMEOUT)));
     }
 
     /** What a person has to do before the service can be started. */
-    private Optional<String> obstacle(NodeEntry entry) {
+    private Optional<String> startPrerequisite(NodeEntry entry) {
         return node.host()
                 .filter(host -> host.fact("LoadState").filter("masked"::equals).isPresent())
                 .map(host -> "unmask the service: " + host.byHand().apply("systemctl unmask " + entry.serviceName()))
                 .or(() -> node.lastWords()
-                        .filter(words -> words.remedy().isEmpty())
-                        .map(words -> OF_CONFIGURATION.matcher(words.cause()))
+                        .filter(exitReason -> exitReason.remedy().isEmpty())
+                        .map(exitReason -> CONFIG_ERROR.matcher(exitReason.cause()))
                         .filter(Matcher::matches)
-                        .map(wrong -> "correct " + wrong.group(1) + " on the node's host"));
+                        .map(match -> "correct " + match.group(1) + " on the node's host"));
     }
 
     /** Whether no other member has its data. */
-    private boolean isAlone() {
+    private boolean isSingleNode() {
         return invocation.context().nodes().size() < 2;
     }
 
@@ -143,41 +143,41 @@ final class HostChecks {
     }
 
     private void machine(HostFacts host) {
-        oldData(host);
+        checkOldData(host);
         host.fact("disk_error").ifPresent(line -> diskError(host, line));
         host.number("inodes")
                 .filter(percent -> percent >= INODES_PERCENT)
-                .ifPresent(percent -> complaints.add(inodes(host, percent)));
-        Optional<Duration> uptime = host.serviceUptime().filter(time -> time.compareTo(STEADY) < 0);
+                .ifPresent(percent -> findings.add(inodes(host, percent)));
+        Optional<Duration> uptime = host.serviceUptime().filter(time -> time.compareTo(STABLE_UPTIME) < 0);
         host.number("NRestarts")
                 .filter(restarts -> restarts >= RESTARTS && node.status().isUp())
-                .ifPresent(restarts -> uptime.ifPresent(time -> complaints.add(DoctorFinding.warning(
+                .ifPresent(restarts -> uptime.ifPresent(time -> findings.add(DoctorFinding.warning(
                         "RESTARTS",
                         id,
                         "systemd has restarted the agent " + restarts + " times after failures, most recently "
-                                + HumanDuration.of(time) + " ago",
+                                + HumanDuration.format(time) + " ago",
                         null,
                         "raftkvctl node logs " + id
                                 + " --since 1h   # the lines around each 'Main process exited' show the cause",
                         "InstanceRestarting"))));
-        owner(host);
-        memory(host);
+        checkOwner(host);
+        checkMemory(host);
     }
 
-    private void oldData(HostFacts host) {
-        List<Matcher> found = IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> OLD.matcher(host.fact("old" + number).orElse("")))
+    private void checkOldData(HostFacts host) {
+        List<Matcher> matches = IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> OLD_DATA.matcher(host.fact("old" + number).orElse("")))
                 .takeWhile(Matcher::matches)
                 .toList();
-        if (found.isEmpty()) {
+        if (matches.isEmpty()) {
             return;
         }
-        String oldest = found.get(0).group(3);
-        String each = found.stream()
-                .map(old -> old.group(3) + " (" + HumanSize.of(Long.parseLong(old.group(2)) << 10) + ", "
-                        + HumanDuration.of(Duration.ofSeconds(Math.max(0, Long.parseLong(old.group(1))))) + " old)")
+        String oldest = matches.get(0).group(3);
+        String each = matches.stream()
+                .map(old -> old.group(3) + " (" + HumanSize.format(Long.parseLong(old.group(2)) << 10) + ", "
+                        + HumanDuration.format(Duration.ofSeconds(Math.max(0, Long.parseLong(old.group(1))))) + " old)")
                 .collect(Collectors.joining(", "));
-        complaints.add(DoctorFinding.warning(
+        findings.add(DoctorFinding.warning(
                 "OLD_DATA",
                 id,
                 "the disk is filling up and contains data that was set aside: " + each,
@@ -197,9 +197,9 @@ final class HostChecks {
                 ? host.byHand().apply("smartctl -a /dev/" + device.group(1)) + "   # requires the smartmontools package"
                 : host.byHand().apply("dmesg");
         String age = host.number("disk_error_age")
-                .map(seconds -> HumanDuration.of(Duration.ofSeconds(seconds)) + " ago ")
+                .map(seconds -> HumanDuration.format(Duration.ofSeconds(seconds)) + " ago ")
                 .orElse("");
-        complaints.add(DoctorFinding.failure(
+        findings.add(DoctorFinding.failure(
                 "DISK_ERRORS",
                 id,
                 age + "the host's kernel reported: " + line,
@@ -229,7 +229,7 @@ final class HostChecks {
                         "DataDiskFillsIn4Hours");
     }
 
-    private void owner(HostFacts host) {
+    private void checkOwner(HostFacts host) {
         Optional<String> foreign = host.fact("foreign");
         if (foreign.isEmpty()) {
             return;
@@ -237,7 +237,7 @@ final class HostChecks {
         String user = host.fact("User").orElseThrow();
         NodeEntry entry = entry();
         String directory = entry.dataDirectory().toString();
-        complaints.add(DoctorFinding.failure(
+        findings.add(DoctorFinding.failure(
                         "DATA_OWNER",
                         id,
                         foreign.get() + " is owned by " + host.fact("owner").orElse("another user")
@@ -247,26 +247,26 @@ final class HostChecks {
                                 : "the agent cannot use its data",
                         host.byHand().apply("chown -R " + user + ": " + directory),
                         "ServiceDown")
-                .curedBy("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
+                .withFix("change the owner of " + directory + " on the host of " + id + " to " + user, () -> {
                     Host machine = invocation.hosts().host(entry);
                     machine.require(HostCommand.of("chown", "-R", user + ":", "--", directory)
                             .asRoot(machine.usesSudo())
-                            .within(CHOWN_MAX));
+                            .withTimeout(CHOWN_TIMEOUT));
                 }));
     }
 
     /** Heap, caches and memtables have to fit into what systemd allows, beside the JVM itself. */
-    private void memory(HostFacts host) {
+    private void checkMemory(HostFacts host) {
         Optional<Long> limit = host.number("MemoryMax");
         Optional<Long> heap = node.figures()
-                .map(figures -> Math.round(figures.sum("jvm_memory_max_bytes", "area=\"heap\"")))
+                .map(metrics -> Math.round(metrics.sum("jvm_memory_max_bytes", "area=\"heap\"")))
                 .filter(bytes -> bytes > 0);
         if (limit.isPresent() && heap.isPresent() && heap.get() * 4 > limit.get() * 3) {
-            complaints.add(DoctorFinding.failure(
+            findings.add(DoctorFinding.failure(
                     "MEMORY_LIMIT",
                     id,
-                    "the heap can grow to " + HumanSize.of(heap.get()) + ", but the service's total memory limit is "
-                            + HumanSize.of(limit.get()),
+                    "the heap can grow to " + HumanSize.format(heap.get())
+                            + ", but the service's total memory limit is " + HumanSize.format(limit.get()),
                     "the kernel's OOM killer will terminate the agent",
                     "raftkvctl config apply --set limits.memory=" + Math.max(MEMORY_MIN_MIB, limit.get() >> 21)
                             + "MiB --node " + id,
@@ -275,34 +275,34 @@ final class HostChecks {
     }
 
     /** Of all machines that were asked: two clocks that differ by more than asking can explain. */
-    static List<DoctorFinding> clocks(List<NodeFacts> nodes) {
-        List<NodeFacts> asked = nodes.stream()
+    static List<DoctorFinding> checkClocks(List<NodeFacts> nodes) {
+        List<NodeFacts> probed = nodes.stream()
                 .filter(node -> node.host().isPresent())
                 .sorted(Comparator.comparingDouble(HostChecks::clockOffset))
                 .toList();
-        if (asked.size() < 2) {
+        if (probed.size() < 2) {
             return List.of();
         }
-        NodeFacts slow = asked.get(0);
-        NodeFacts fast = asked.get(asked.size() - 1);
-        double apart = clockOffset(fast) - clockOffset(slow);
+        NodeFacts slow = probed.get(0);
+        NodeFacts fast = probed.get(probed.size() - 1);
+        double skew = clockOffset(fast) - clockOffset(slow);
         double error = slow.host().orElseThrow().clockErrorSeconds()
                 + fast.host().orElseThrow().clockErrorSeconds();
-        if (apart - error <= CLOCKS_SECONDS) {
+        if (skew - error <= CLOCK_SKEW_MAX_SECONDS) {
             return List.of();
         }
-        double[] all = DoubleStream.concat(DoubleStream.of(0), asked.stream().mapToDouble(HostChecks::clockOffset))
+        double[] all = DoubleStream.concat(DoubleStream.of(0), probed.stream().mapToDouble(HostChecks::clockOffset))
                 .sorted()
                 .toArray(); // that of this machine is a witness, too
-        double middle = all[all.length / 2];
-        NodeFacts odd = clockOffset(fast) - middle > middle - clockOffset(slow) ? fast : slow;
+        double median = all[all.length / 2];
+        NodeFacts outlier = clockOffset(fast) - median > median - clockOffset(slow) ? fast : slow;
         return List.of(DoctorFinding.warning(
                 "CLOCKS",
                 null,
-                "the clock on " + fast.id() + " is " + HumanDuration.of(Duration.ofMillis(Math.round(apart * 1000)))
+                "the clock on " + fast.id() + " is " + HumanDuration.format(Duration.ofMillis(Math.round(skew * 1000)))
                         + " ahead of the clock on " + slow.id(),
                 "tokens expire too early, and log timestamps cannot be compared",
-                odd.host().orElseThrow().byHand().apply("timedatectl set-ntp true"),
+                outlier.host().orElseThrow().byHand().apply("timedatectl set-ntp true"),
                 "health"));
     }
 

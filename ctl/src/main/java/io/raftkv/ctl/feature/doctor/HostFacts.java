@@ -23,14 +23,14 @@ import java.util.function.UnaryOperator;
 record HostFacts(
         Map<String, String> facts, double clockOffsetSeconds, double clockErrorSeconds, UnaryOperator<String> byHand) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
-    private static final int OVERLOAD = 4;
+    private static final int OVERLOAD_PER_CPU = 4;
 
     /**
      * One fact a line. What a machine does not have, or this user may not see, is left out. Only what the agent itself
      * keeps in its data directory has to belong to it, and only errors of the disk below it count: an empty floppy drive
      * reports some, too.
      */
-    private static final String FACTS = """
+    private static final String FACTS_SCRIPT = """
             data=$1 unit=$2
             shift 2
             uptime=$(cut -d . -f 1 /proc/uptime)
@@ -68,20 +68,21 @@ record HostFacts(
             done
             """;
 
-    static HostFacts at(Hosts hosts, NodeEntry node, List<Integer> ports) {
+    static HostFacts collect(Hosts hosts, NodeEntry node, List<Integer> ports) {
         Host host = hosts.host(node);
         ClockOffset clock = host.clock();
         List<String> arguments =
                 new ArrayList<>(List.of("inspect the host", node.dataDirectory().toString(), node.serviceName()));
         ports.forEach(port -> arguments.add(port.toString()));
         Map<String, String> facts = new HashMap<>();
-        for (String line : run(host, FACTS, arguments).lines().toList()) {
+        for (String line : run(host, FACTS_SCRIPT, arguments).lines().toList()) {
             int equals = line.indexOf('=');
             if (equals > 0 && equals < line.length() - 1) {
                 facts.put(line.substring(0, equals), line.substring(equals + 1).strip());
             }
         }
-        return new HostFacts(facts, clock.millis() / 1e3, clock.errorMillis() / 1e3, line -> hosts.byHand(node, line));
+        return new HostFacts(
+                facts, clock.millis() / 1e3, clock.errorMillis() / 1e3, line -> hosts.manualCommand(node, line));
     }
 
     private static String run(Host host, String script, List<String> arguments) {
@@ -89,7 +90,7 @@ record HostFacts(
         command.addAll(arguments);
         return host.run(HostCommand.of(command.toArray(String[]::new))
                         .asRoot(host.usesSudo())
-                        .within(TIMEOUT))
+                        .withTimeout(TIMEOUT))
                 .text();
     }
 
@@ -107,7 +108,7 @@ record HostFacts(
      * @param average {@code load} of the last minute, {@code load15} of the last 15 minutes
      */
     Optional<Long> overload(String average) {
-        return number(average).filter(processes -> processes >= OVERLOAD);
+        return number(average).filter(processes -> processes >= OVERLOAD_PER_CPU);
     }
 
     /** How long its service has been running, if it is. */

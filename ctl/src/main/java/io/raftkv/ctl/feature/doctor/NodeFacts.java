@@ -28,33 +28,34 @@ record NodeFacts(
         return status.id();
     }
 
-    /** As a remedy, like {@link #whatTakesTheSpace}. */
-    String whoUsesTheDisk() {
-        return host.map(look -> look.byHand().apply("iostat -x 1 10")
+    /** As a remedy, like {@link #diskSpaceRemedy}. */
+    String diskLoadRemedy() {
+        return host.map(hostFacts -> hostFacts.byHand().apply("iostat -x 1 10")
                         + "   # shows the disk load; requires the sysstat package")
                 .orElse("check which other processes use the disk of " + id());
     }
 
-    String whatTakesTheSpace() {
-        return host.map(look ->
-                        look.byHand().apply("du -axh " + look.fact("mount").orElse("/") + " | sort -h | tail")
-                                + "   # shows the largest files and directories")
+    String diskSpaceRemedy() {
+        return host.map(hostFacts -> hostFacts
+                                .byHand()
+                                .apply("du -axh " + hostFacts.fact("mount").orElse("/") + " | sort -h | tail")
+                        + "   # shows the largest files and directories")
                 .orElse("free disk space on " + id());
     }
 
     /** Whether its service is being started, and did not fail to start just before. */
     boolean isStarting() {
-        return service.filter(status -> status.state() == ServiceState.STARTING).isPresent() && !endsAtEachStart();
+        return service.filter(status -> status.state() == ServiceState.STARTING).isPresent() && !isCrashLooping();
     }
 
     /** Whether systemd starts it again and again: it is between two starts, or in one of them. */
-    boolean endsAtEachStart() {
+    boolean isCrashLooping() {
         boolean failedBefore = lastWords.isPresent()
-                && host.flatMap(look -> look.number("NRestarts"))
+                && host.flatMap(hostFacts -> hostFacts.number("NRestarts"))
                         .filter(restarts -> restarts > 0)
                         .isPresent();
         return service.filter(
-                        status -> status.isBetweenStarts() || status.state() == ServiceState.STARTING && failedBefore)
+                        status -> status.isAwaitingRestart() || status.state() == ServiceState.STARTING && failedBefore)
                 .isPresent();
     }
 }

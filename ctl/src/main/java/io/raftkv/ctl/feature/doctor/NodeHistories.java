@@ -14,33 +14,33 @@ import java.util.List;
 /** What the nodes remember. All are asked even if one is examined, because the leader knows when that one fell silent. */
 record NodeHistories(List<NodeHistory> minutes, List<NodeHistory> hours, Instant now) {
     /** The clock of a node may be ahead. */
-    private static final Duration AHEAD_MAX = Duration.ofDays(1);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofDays(1);
 
-    static NodeHistories of(Invocation invocation, ClusterFacts examination) {
-        HistoryClient recall = invocation.history(examination.status(), true);
-        List<NodeStatus> nodes = examination.status().nodes();
+    static NodeHistories of(Invocation invocation, ClusterFacts facts) {
+        HistoryClient historyClient = invocation.history(facts.status(), true);
+        List<NodeStatus> nodes = facts.status().nodes();
         Instant now = Instant.now();
-        Instant until = now.plus(AHEAD_MAX);
-        List<NodeHistory> minutes = recall.of(
+        Instant until = now.plus(CLOCK_SKEW_MAX);
+        List<NodeHistory> minutes = historyClient.fetch(
                 nodes.stream()
                         .filter(node -> node.isUp()
-                                || examination
-                                        .node(node.id())
+                                || facts.node(node.id())
                                         .flatMap(NodeFacts::host)
                                         .isPresent())
                         .toList(),
-                new NodeHistoryQuery(HistoryResolution.MINUTE, now.minus(HistoryResolution.MINUTE.kept()), until));
+                new NodeHistoryQuery(HistoryResolution.MINUTE, now.minus(HistoryResolution.MINUTE.retention()), until));
         // Whoever has refused or kept silent once is not asked again.
-        List<NodeHistory> hours = recall.of(
+        List<NodeHistory> hours = historyClient.fetch(
                 nodes.stream()
-                        .filter(node -> node.isUp() && hasTold(node, minutes))
+                        .filter(node -> node.isUp() && hasHistory(node, minutes))
                         .toList(),
-                new NodeHistoryQuery(HistoryResolution.HOUR, now.minus(CapacityForecast.LOOKS_BACK), until));
+                new NodeHistoryQuery(HistoryResolution.HOUR, now.minus(CapacityForecast.LOOKBACK), until));
         return new NodeHistories(minutes, hours, now);
     }
 
-    private static boolean hasTold(NodeStatus node, List<NodeHistory> pasts) {
-        return pasts.stream()
-                .anyMatch(past -> past.id().equals(node.id()) && past.missing().isEmpty());
+    private static boolean hasHistory(NodeStatus node, List<NodeHistory> histories) {
+        return histories.stream()
+                .anyMatch(history ->
+                        history.id().equals(node.id()) && history.missing().isEmpty());
     }
 }

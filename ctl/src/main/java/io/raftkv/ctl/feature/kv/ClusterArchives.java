@@ -37,7 +37,7 @@ record ClusterArchives(
             return Optional.empty();
         }
         Repository repository = RepositoryOption.open(invocation, location.get());
-        List<CatalogEntry> all = repository.catalogue().entries();
+        List<CatalogEntry> all = repository.catalog().entries();
         List<String> clusters =
                 all.stream().map(CatalogEntry::clusterId).distinct().toList();
         if (known.isEmpty() && clusters.size() > 1) {
@@ -50,14 +50,14 @@ record ClusterArchives(
         }
         String cluster = known.or(() -> clusters.stream().findFirst()).orElse("");
         if (!clusters.isEmpty() && !clusters.contains(cluster)) {
-            invocation.output().remark(repository.location() + " only has backups of other clusters");
+            invocation.output().warnUnlessQuiet(repository.location() + " only has backups of other clusters");
         }
         Optional<Path> configured = location.get().keyFile();
         Optional<Path> file = keyFile.file(invocation, configured);
         return Optional.of(new ClusterArchives(
                 repository,
                 of(cluster, all),
-                of(cluster, repository.present()),
+                of(cluster, repository.availableEntries()),
                 keyFile,
                 configured,
                 file.isEmpty() ? Optional.empty() : Optional.of(BackupKey.read(file.get()))));

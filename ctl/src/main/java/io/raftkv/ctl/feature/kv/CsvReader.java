@@ -53,11 +53,11 @@ final class CsvReader {
     }
 
     /** After the heading, where blanks mean nothing. */
-    void forgetPadding() {
+    void resetPadding() {
         paddedLine = 0;
     }
 
-    private String finished(StringBuilder cell, boolean quoted) {
+    private String finishCell(StringBuilder cell, boolean quoted) {
         String text = cell.toString();
         if (paddedLine == 0 && !quoted && !text.isBlank() && !text.equals(text.strip())) {
             paddedLine = rowLine;
@@ -67,71 +67,71 @@ final class CsvReader {
 
     private List<String> row() throws IOException {
         rowLine = line;
-        int each = read();
-        if (each == END) {
+        int ch = read();
+        if (ch == END) {
             return null;
         }
         List<String> cells = new ArrayList<>();
         StringBuilder cell = new StringBuilder();
         boolean closed = false;
         boolean blank = true;
-        while (each != END && each != '\n' && each != '\r') {
-            if (isDelimiter(each)) {
-                cells.add(finished(cell, closed));
+        while (ch != END && ch != '\n' && ch != '\r') {
+            if (isDelimiter(ch)) {
+                cells.add(finishCell(cell, closed));
                 cell.setLength(0);
                 closed = false;
                 blank = true;
-            } else if (each == '"' && blank && !closed) {
+            } else if (ch == '"' && blank && !closed) {
                 cell.setLength(0); // some write a blank after each separator
                 readQuoted(cell);
                 closed = true;
-            } else if (!closed || !Character.isWhitespace(each)) {
+            } else if (!closed || !Character.isWhitespace(ch)) {
                 Check.argument(
                         !closed,
                         "unexpected text after a closing quotation mark; write \"\" for a quotation mark inside"
                                 + " a cell");
-                append(cell, each);
-                blank &= Character.isWhitespace(each);
+                append(cell, ch);
+                blank &= Character.isWhitespace(ch);
             }
-            each = read();
+            ch = read();
         }
-        if (each == '\r' && peek() == '\n') {
+        if (ch == '\r' && peek() == '\n') {
             read();
         }
         line++;
-        cells.add(finished(cell, closed));
+        cells.add(finishCell(cell, closed));
         return cells;
     }
 
-    private boolean isDelimiter(int each) {
-        if (delimiter == 0 && DELIMITERS.indexOf(each) >= 0) {
-            delimiter = each;
+    private boolean isDelimiter(int ch) {
+        if (delimiter == 0 && DELIMITERS.indexOf(ch) >= 0) {
+            delimiter = ch;
         }
-        return each == delimiter;
+        return ch == delimiter;
     }
 
     /** Up to the closing quotation mark. Line breaks stay as they are. */
     private void readQuoted(StringBuilder cell) throws IOException {
-        for (int each = read(); each != END; each = read()) {
-            if (each == '"') {
+        for (int ch = read(); ch != END; ch = read()) {
+            if (ch == '"') {
                 if (peek() != '"') {
                     return;
                 }
                 read();
-            } else if (each == '\n' || (each == '\r' && peek() != '\n')) {
+            } else if (ch == '\n' || (ch == '\r' && peek() != '\n')) {
                 line++;
             }
-            append(cell, each);
+            append(cell, ch);
         }
         throw new IllegalArgumentException("a quotation mark is not closed");
     }
 
-    private static void append(StringBuilder cell, int each) {
+    private static void append(StringBuilder cell, int ch) {
         Check.argument(
                 cell.length() < CELL_LENGTH_MAX,
                 "a cell is longer than %s characters; perhaps a quotation mark is not closed",
                 CELL_LENGTH_MAX);
-        cell.append((char) each);
+        cell.append((char) ch);
     }
 
     private int read() throws IOException {

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * the root may be a link.
  */
 final class DirectorySource implements RecordSource {
-    private static final Pattern LEFT_BEHIND =
+    private static final Pattern IGNORED_FILES =
             Pattern.compile("\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.~lock\\..*#|\\..+\\.sw[a-p]|.+~|#.+#|\\._.+");
 
     private record SourceFile(Path file, String key) {}
@@ -53,7 +53,7 @@ final class DirectorySource implements RecordSource {
                     return FileVisitResult.CONTINUE;
                 }
                 if (matcher.isEmpty()
-                        && LEFT_BEHIND.matcher(file.getFileName().toString()).matches()) {
+                        && IGNORED_FILES.matcher(file.getFileName().toString()).matches()) {
                     skipped.add(relative + ": created by a file manager or an editor; use --include to import it");
                     return FileVisitResult.CONTINUE;
                 }
@@ -61,7 +61,7 @@ final class DirectorySource implements RecordSource {
                     skipped.add(relative + ": not a regular file");
                     return FileVisitResult.CONTINUE;
                 }
-                files.add(new SourceFile(file, prefix + FileNameDecoder.below(root, file)));
+                files.add(new SourceFile(file, prefix + FileNameDecoder.relativeName(root, file)));
                 check(file, attributes.size());
                 totalBytes += attributes.size();
                 return FileVisitResult.CONTINUE;
@@ -74,8 +74,8 @@ final class DirectorySource implements RecordSource {
         if (bytes > SizeLimits.VALUE_BYTES_MAX) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    file + " is " + HumanSize.of(bytes) + ", but the maximum value size is "
-                            + HumanSize.of(SizeLimits.VALUE_BYTES_MAX),
+                    file + " is " + HumanSize.format(bytes) + ", but the maximum value size is "
+                            + HumanSize.format(SizeLimits.VALUE_BYTES_MAX),
                     "nothing was written; move the file elsewhere, or select other files with --include");
         }
         if (!Files.isReadable(file)) {
@@ -95,12 +95,12 @@ final class DirectorySource implements RecordSource {
         if (position == files.size()) {
             return null;
         }
-        SourceFile found = files.get(position++);
+        SourceFile entry = files.get(position++);
         return new TransferRecord(
-                found.key().getBytes(StandardCharsets.UTF_8),
-                TextFile.bytes(found.file(), SizeLimits.VALUE_BYTES_MAX),
+                entry.key().getBytes(StandardCharsets.UTF_8),
+                TextFile.bytes(entry.file(), SizeLimits.VALUE_BYTES_MAX),
                 Optional.empty(),
-                found.file().toString());
+                entry.file().toString());
     }
 
     @Override

@@ -33,33 +33,33 @@ final class ExistingKeyFilter implements RecordSource {
 
     private final RecordSource source;
     private final AgentClient client;
-    private final Consumer<TransferRecord> present;
-    private final Deque<TransferRecord> ahead = new ArrayDeque<>();
+    private final Consumer<TransferRecord> onExisting;
+    private final Deque<TransferRecord> buffered = new ArrayDeque<>();
 
-    /** @param present is told of each record that is passed over */
-    ExistingKeyFilter(RecordSource source, AgentClient client, Consumer<TransferRecord> present) {
+    /** @param onExisting is told of each record that is passed over */
+    ExistingKeyFilter(RecordSource source, AgentClient client, Consumer<TransferRecord> onExisting) {
         this.source = source;
         this.client = client;
-        this.present = present;
+        this.onExisting = onExisting;
     }
 
     @Override
     public TransferRecord next() throws IOException {
-        while (ahead.isEmpty()) {
+        while (buffered.isEmpty()) {
             List<TransferRecord> read = read();
             if (read.isEmpty()) {
                 return null;
             }
-            Set<Bytes> known = known(read);
+            Set<Bytes> existingKeys = existingKeys(read);
             for (TransferRecord each : read) {
-                if (known.contains(Bytes.wrap(each.key()))) {
-                    present.accept(each);
+                if (existingKeys.contains(Bytes.wrap(each.key()))) {
+                    onExisting.accept(each);
                 } else {
-                    ahead.add(each);
+                    buffered.add(each);
                 }
             }
         }
-        return ahead.poll();
+        return buffered.poll();
     }
 
     private List<TransferRecord> read() throws IOException {
@@ -77,28 +77,28 @@ final class ExistingKeyFilter implements RecordSource {
     }
 
     /** Lists keys from the first one asked for, and goes on at the next one that lies behind the end of the page. */
-    private Set<Bytes> known(List<TransferRecord> records) {
-        NavigableSet<Bytes> asked = new TreeSet<>();
+    private Set<Bytes> existingKeys(List<TransferRecord> records) {
+        NavigableSet<Bytes> candidates = new TreeSet<>();
         records.stream()
                 .map(TransferRecord::key)
                 .filter(key -> LosslessUtf8.decode(key).isPresent())
-                .forEach(key -> asked.add(Bytes.wrap(key)));
-        Set<Bytes> known = new HashSet<>();
-        Bytes from = asked.isEmpty() ? null : asked.first();
+                .forEach(key -> candidates.add(Bytes.wrap(key)));
+        Set<Bytes> existingKeys = new HashSet<>();
+        Bytes from = candidates.isEmpty() ? null : candidates.first();
         while (from != null) {
             KeysResponse page = client.keys(startingAt(from));
             Bytes last = from;
             for (JsonNode name : page.keys()) {
                 Bytes key = Bytes.utf8(name.asText());
                 // With a percent sign, it may be the name of another key, which is not text.
-                if (asked.contains(key) && name.asText().indexOf('%') < 0) {
-                    known.add(key);
+                if (candidates.contains(key) && name.asText().indexOf('%') < 0) {
+                    existingKeys.add(key);
                 }
                 last = key.compareTo(last) > 0 ? key : last;
             }
-            from = page.hasMore() ? asked.higher(last) : null;
+            from = page.hasMore() ? candidates.higher(last) : null;
         }
-        return known;
+        return existingKeys;
     }
 
     private static KeyQuery startingAt(Bytes key) {

@@ -12,11 +12,11 @@ final class ExpiryFormat {
     private ExpiryFormat() {}
 
     /** @return {@code null} for a key that stays */
-    static String of(KeyTtl life) {
-        if (life instanceof KeyTtl.Timed timed) {
-            return "in " + HumanDuration.of(Duration.ofMillis(timed.leftMillis()));
+    static String of(KeyTtl ttl) {
+        if (ttl instanceof KeyTtl.Timed timed) {
+            return "in " + HumanDuration.format(Duration.ofMillis(timed.leftMillis()));
         }
-        return life instanceof KeyTtl.OfSession session ? "with session " + session.id() : null;
+        return ttl instanceof KeyTtl.OfSession session ? "with session " + session.id() : null;
     }
 
     /** @param cause why a key went that no client deleted, as an agent names it */
@@ -25,7 +25,7 @@ final class ExpiryFormat {
     }
 
     /** For example {@code 1 key has}, {@code 2 keys have}. */
-    static String keys(long count, String one, String many) {
-        return count == 1 ? "1 key " + one : count + " keys " + many;
+    static String keys(long count, String singular, String plural) {
+        return count == 1 ? "1 key " + singular : count + " keys " + plural;
     }
 }

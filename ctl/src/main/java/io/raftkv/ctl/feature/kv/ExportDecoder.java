@@ -24,7 +24,7 @@ import java.util.Set;
 public final class ExportDecoder {
 
     /** What Consul exports in place of a byte that is not text. */
-    private static final char REPLACED = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     /** Fields that are imported, have their own warning, or hold only a store's metadata. */
     private static final Set<String> KNOWN_FIELDS = Set.of(
@@ -49,36 +49,36 @@ public final class ExportDecoder {
 
     private final Set<String> ignoredFields = new LinkedHashSet<>();
     private final String name;
-    private final ImportFileOptions told;
-    private final Set<SourceStore> doubts = EnumSet.of(SourceStore.ETCD, SourceStore.CONSUL);
-    private boolean ofEtcd;
+    private final ImportFileOptions options;
+    private final Set<SourceStore> candidateFormats = EnumSet.of(SourceStore.ETCD, SourceStore.CONSUL);
+    private boolean fromEtcd;
     private long withValue;
     private long withLease;
     private long withForeignSession;
-    private long ofSessions;
+    private long sessionKeys;
     private long withFlags;
     private long withReplacedKey;
-    private long elsewhere;
+    private long omittedByLimit;
 
     /** @param name of the file, for messages */
-    ExportDecoder(String name, ImportFileOptions told) {
+    ExportDecoder(String name, ImportFileOptions options) {
         this.name = name;
-        this.told = told;
+        this.options = options;
     }
 
     /**
-     * @param inAnswer whether it is in an answer of etcd
+     * @param inEtcdResponse whether it is in an answer of etcd
      * @return empty for a record that is not imported
      * @throws IllegalArgumentException if it is no record
      */
-    Optional<KeyRecord> read(JsonNode record, boolean inAnswer) {
+    Optional<KeyRecord> read(JsonNode record, boolean inEtcdResponse) {
         // Only Consul's own answer has these two; its export has neither.
-        boolean ofConsul = record.has("lockindex") && record.has("createindex");
-        SourceStore store =
-                told.store().orElse(inAnswer ? SourceStore.ETCD : ofConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
+        boolean fromConsul = record.has("lockindex") && record.has("createindex");
+        SourceStore store = options.store()
+                .orElse(inEtcdResponse ? SourceStore.ETCD : fromConsul ? SourceStore.CONSUL : SourceStore.RAFTKV);
         if (record instanceof ObjectNode fields && fields.has("mod_revision") && !fields.has("value")) {
             fields.put("value", ""); // etcd omits empty values
-            ofEtcd = true;
+            fromEtcd = true;
         }
         KeyRecord item = store.read(record);
         record.fieldNames().forEachRemaining(field -> {
@@ -90,17 +90,17 @@ public final class ExportDecoder {
         });
         withValue += item.value().length > 0 ? 1 : 0;
         if (store == SourceStore.ETCD) {
-            ofEtcd = true;
+            fromEtcd = true;
         } else if (store == SourceStore.CONSUL) {
             withFlags += record.path("flags").asText("0").equals("0") ? 0 : 1;
-            withReplacedKey += record.path("key").asText("").indexOf(REPLACED) >= 0 ? 1 : 0;
+            withReplacedKey += record.path("key").asText("").indexOf(REPLACEMENT_CHARACTER) >= 0 ? 1 : 0;
         }
-        doubts.removeIf(other -> store != SourceStore.RAFTKV || !other.mayHaveWritten(record));
+        candidateFormats.removeIf(other -> store != SourceStore.RAFTKV || !other.mayHaveWritten(record));
         if (item.isOfSession()) {
-            ofSessions++;
+            sessionKeys++;
             return Optional.empty();
         }
-        return Optional.of(item.life().equals(KeyTtl.PERMANENT) ? withForeignLife(item, record) : item);
+        return Optional.of(item.life().equals(KeyTtl.PERMANENT) ? applyLeaseTtl(item, record) : item);
     }
 
     /** Converts a known field's name to lower case, and leaves other names as they are for warnings. */
@@ -110,7 +110,7 @@ public final class ExportDecoder {
     }
 
     /** Whatever the store is said to be: a file that was decoded since its export still has these fields. */
-    private KeyRecord withForeignLife(KeyRecord item, JsonNode record) {
+    private KeyRecord applyLeaseTtl(KeyRecord item, JsonNode record) {
         if (record.path("lease").asLong(0) != 0) {
             withLease++;
         } else if (!record.path(KeyRecord.SESSION).asText("").isEmpty()) {
@@ -118,12 +118,12 @@ public final class ExportDecoder {
         } else {
             return item;
         }
-        return new KeyRecord(item.key(), item.value(), item.revision(), told.leased());
+        return new KeyRecord(item.key(), item.value(), item.revision(), options.leased());
     }
 
     /** @param rest what an answer of etcd says beside its records */
-    void endOfAnswer(JsonNode rest, long records) {
-        elsewhere = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
+    void endEtcdResponse(JsonNode rest, long records) {
+        omittedByLimit = rest.path("more").asBoolean(false) ? rest.path("count").asLong(0) - records : 0;
     }
 
     /**
@@ -131,8 +131,8 @@ public final class ExportDecoder {
      *
      * @throws CtlException if the records can be read in two ways
      */
-    void end() {
-        if (told.store().isPresent() || (withValue == 0 && !ofEtcd)) {
+    void finish() {
+        if (options.store().isPresent() || (withValue == 0 && !fromEtcd)) {
             return;
         }
         if (withValue == 0) {
@@ -141,7 +141,7 @@ public final class ExportDecoder {
                     name + ": no key has a value; the export may have been created with etcdctl get --keys-only",
                     "export the keys with their values; if all of them are empty, add --from=etcd");
         }
-        for (SourceStore other : doubts) {
+        for (SourceStore other : candidateFormats) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + ": the format is ambiguous: the values may be plain text, or base64 as exported by " + other,
@@ -150,40 +150,41 @@ public final class ExportDecoder {
     }
 
     /** What the export has, or should have, and the cluster will not. Complete after the last record. */
-    List<String> losses() {
-        List<String> losses = new ArrayList<>();
-        if (told.leased().equals(KeyTtl.PERMANENT)) {
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (options.leased().equals(KeyTtl.PERMANENT)) {
             String remedy = " are not imported, so nothing will expire; use --lease-ttl TIME to give these keys a TTL";
             if (withLease > 0) {
-                losses.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
+                warnings.add(keys(withLease, "has", "have") + " a lease: leases" + remedy);
             }
             if (withForeignSession > 0) {
-                losses.add(keys(withForeignSession, "has", "have") + " a Consul session: sessions" + remedy);
+                warnings.add(keys(withForeignSession, "has", "have") + " a Consul session: sessions" + remedy);
             }
         } else if (withLease + withForeignSession == 0) {
-            losses.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
-                    + (told.store().equals(Optional.of(SourceStore.CONSUL))
+            warnings.add("--lease-ttl has no effect: no key in " + name + " has an etcd lease or a Consul session"
+                    + (options.store().equals(Optional.of(SourceStore.CONSUL))
                             ? "; consul kv export omits sessions, but GET /v1/kv/?recurse includes them"
                             : ""));
         }
-        if (ofSessions > 0) {
-            losses.add(keys(ofSessions, "belongs to a session and is", "belong to sessions and are") + " skipped");
+        if (sessionKeys > 0) {
+            warnings.add(keys(sessionKeys, "belongs to a session and is", "belong to sessions and are") + " skipped");
         }
         if (!ignoredFields.isEmpty()) {
-            losses.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
+            warnings.add("these fields are not imported: " + String.join(", ", ignoredFields) + "; to set a TTL, write "
                     + KeyRecord.TTL + " in milliseconds");
         }
         if (withFlags > 0) {
-            losses.add(keys(withFlags, "has", "have") + " flags: flags are not imported");
+            warnings.add(keys(withFlags, "has", "have") + " flags: flags are not imported");
         }
         if (withReplacedKey > 0) {
-            losses.add(
+            warnings.add(
                     keys(withReplacedKey, "has", "have") + " the character U+FFFD in the name, which Consul exports in"
                             + " place of bytes that are not text");
         }
-        if (elsewhere > 0) {
-            losses.add(keys(elsewhere, "is", "are") + " missing from the export, which was created with --limit");
+        if (omittedByLimit > 0) {
+            warnings.add(
+                    keys(omittedByLimit, "is", "are") + " missing from the export, which was created with --limit");
         }
-        return losses;
+        return warnings;
     }
 }

@@ -18,10 +18,10 @@ final class FileNameDecoder {
      *
      * @throws CtlException if it is not UTF-8
      */
-    static String below(Path root, Path file) {
-        String shown = root.relativize(file).toString();
-        if (shown.chars().allMatch(each -> each < 0x80)) {
-            return shown;
+    static String relativeName(Path root, Path file) {
+        String relative = root.relativize(file).toString();
+        if (relative.chars().allMatch(each -> each < 0x80)) {
+            return relative;
         }
         byte[] name = bytes(file.toUri().getRawPath().substring(rootLength(root)));
         return LosslessUtf8.decode(name)

@@ -39,12 +39,12 @@ interface ImportRecordReader {
     TransferRecord next() throws IOException;
 
     /** What is in the text but cannot be imported, or may not be meant; complete once {@link #next} returned {@code null}. */
-    default List<String> losses() {
+    default List<String> warnings() {
         return List.of();
     }
 
     /** @param name of the file, for messages */
-    static ImportRecordReader of(String name, InputStream in, ImportFileOptions told) throws IOException {
+    static ImportRecordReader of(String name, InputStream in, ImportFileOptions options) throws IOException {
         BufferedReader text = new BufferedReader(TextFile.reader(name, in), 1 << 16);
         int linesBefore = 0;
         int first = ' ';
@@ -58,16 +58,16 @@ interface ImportRecordReader {
         }
         text.reset();
         if (first == '{' || first == '[') {
-            return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, told));
+            return new JsonRecordReader(name, text, linesBefore, new ExportDecoder(name, options));
         }
-        Optional<SourceStore> from = told.store();
+        Optional<SourceStore> from = options.store();
         if (from.isPresent() && from.get() != SourceStore.RAFTKV) {
             throw new CtlException(
                     ExitCode.USAGE,
                     name + " is not JSON, so it cannot be an export from " + from.get(),
                     "etcdctl get \"\" --prefix --write-out=json, or consul kv export");
         }
-        if (!told.leased().equals(KeyTtl.PERMANENT)) {
+        if (!options.leased().equals(KeyTtl.PERMANENT)) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "--lease-ttl applies only to etcd and Consul exports, and " + name + " is not JSON",
@@ -76,12 +76,12 @@ interface ImportRecordReader {
         return new CsvRecordReader(name, text, linesBefore);
     }
 
-    private static TransferRecord checked(KeyRecord item, String origin) {
+    private static TransferRecord toTransferRecord(KeyRecord item, String origin) {
         Check.argument(item.key().length > 0, "the key is empty");
         return new TransferRecord(item.key(), item.value(), item.life().ttl(), origin);
     }
 
-    private static CtlException fault(String origin, String problem, Exception cause) {
+    private static CtlException invalidInput(String origin, String problem, Exception cause) {
         return new CtlException(
                 ExitCode.USAGE, origin + ": " + problem, "correct the line, and repeat the command", cause);
     }
@@ -99,8 +99,8 @@ interface ImportRecordReader {
         private final int linesBefore;
         private final ExportDecoder records;
         private boolean inArray;
-        private boolean inAnswer;
-        private long countInAnswer;
+        private boolean inEtcdResponse;
+        private long etcdRecordCount;
 
         private JsonRecordReader(String name, BufferedReader text, int linesBefore, ExportDecoder records)
                 throws IOException {
@@ -120,26 +120,28 @@ interface ImportRecordReader {
                     line = 0;
                     JsonToken token = json.nextToken();
                     if (token == null) {
-                        records.end();
+                        records.finish();
                         return null;
                     }
-                    if (token == JsonToken.END_ARRAY && inAnswer) {
-                        records.endOfAnswer(fields(), countInAnswer);
+                    if (token == JsonToken.END_ARRAY && inEtcdResponse) {
+                        records.endEtcdResponse(fields(), etcdRecordCount);
                     } else if (token == (inArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
                         inArray = !inArray;
                     } else {
                         line = linesBefore + json.currentTokenLocation().getLineNr();
-                        node = token == JsonToken.START_OBJECT && !inAnswer ? recordOrAnswer() : TREE.readTree(json);
+                        node = token == JsonToken.START_OBJECT && !inEtcdResponse
+                                ? readRecordOrEtcdHeader()
+                                : TREE.readTree(json);
                     }
                     if (node == null) {
                         continue;
                     }
                     // An answer has all its records in one line.
-                    origin = inAnswer ? name + ": kvs[" + countInAnswer + "]" : name + ":" + line;
-                    countInAnswer++;
-                    Optional<KeyRecord> item = records.read(node, inAnswer);
+                    origin = inEtcdResponse ? name + ": kvs[" + etcdRecordCount + "]" : name + ":" + line;
+                    etcdRecordCount++;
+                    Optional<KeyRecord> item = records.read(node, inEtcdResponse);
                     if (item.isPresent()) {
-                        return checked(item.get(), origin);
+                        return toTransferRecord(item.get(), origin);
                     }
                 }
             } catch (StreamConstraintsException e) {
@@ -153,63 +155,64 @@ interface ImportRecordReader {
             } catch (JsonProcessingException e) {
                 throw notJson(e, line);
             } catch (IllegalArgumentException e) {
-                throw fault(origin, e.getMessage(), e);
+                throw invalidInput(origin, e.getMessage(), e);
             }
         }
 
         /** @return {@code null} for an answer of etcd; its records come next, if it has any */
-        private JsonNode recordOrAnswer() throws IOException {
+        private JsonNode readRecordOrEtcdHeader() throws IOException {
             ObjectNode fields = fields();
-            boolean isEmptyAnswer = fields.size() == 1 && fields.has("header");
-            return inAnswer || isEmptyAnswer ? null : fields;
+            boolean isEmptyResponse = fields.size() == 1 && fields.has("header");
+            return inEtcdResponse || isEmptyResponse ? null : fields;
         }
 
         /** The next fields of an object, up to its end or to the records of an answer. */
         private ObjectNode fields() throws IOException {
-            inAnswer = false;
+            inEtcdResponse = false;
             ObjectNode fields = Json.mapper().createObjectNode();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 if (json.nextToken() == JsonToken.START_ARRAY && field.equals("kvs") && fields.has("header")) {
-                    inAnswer = true;
-                    countInAnswer = 0;
+                    inEtcdResponse = true;
+                    etcdRecordCount = 0;
                     break;
                 }
                 fields.set(field, TREE.readTree(json));
             }
-            return plain(fields);
+            return normalized(fields);
         }
 
         /** Consul's HTTP interface and PowerShell begin the names of fields with a capital. */
-        private static ObjectNode plain(ObjectNode fields) {
-            ObjectNode plain = Json.mapper().createObjectNode();
+        private static ObjectNode normalized(ObjectNode fields) {
+            ObjectNode normalized = Json.mapper().createObjectNode();
             fields.fields().forEachRemaining(field -> {
                 String name = ExportDecoder.fieldName(field.getKey());
-                plain.set(name, fields.has(name) ? fields.get(name) : field.getValue());
+                normalized.set(name, fields.has(name) ? fields.get(name) : field.getValue());
             });
-            return plain;
+            return normalized;
         }
 
         @Override
-        public List<String> losses() {
-            return records.losses();
+        public List<String> warnings() {
+            return records.warnings();
         }
 
-        /** @param begin line in which the record begins; 0 if the fault is between two records */
-        private CtlException notJson(JsonProcessingException problem, int begin) {
+        /** @param startLine line in which the record begins; 0 if the fault is between two records */
+        private CtlException notJson(JsonProcessingException problem, int startLine) {
             int line = linesBefore + problem.getLocation().getLineNr();
             // After a comma, the end has no exception of its own.
             if (problem instanceof JsonEOFException
                     || problem.getOriginalMessage().startsWith("Unexpected end-of-input")) {
-                String missing = begin == 0 ? "the end of the array is missing" : "the end of this record is missing";
+                String missing =
+                        startLine == 0 ? "the end of the array is missing" : "the end of this record is missing";
                 return new CtlException(
                         ExitCode.USAGE,
-                        name + ":" + (begin == 0 ? line : begin) + ": not JSON: " + missing,
+                        name + ":" + (startLine == 0 ? line : startLine) + ": not JSON: " + missing,
                         "the file may be incomplete; recreate or correct it, and repeat the command",
                         problem);
             }
-            String where = begin > 0 && begin < line ? ", in the record that begins on line " + begin : "";
-            return fault(name + ":" + line, "not JSON: " + problem.getOriginalMessage() + where, problem);
+            String where = startLine > 0 && startLine < line ? ", in the record that begins on line " + startLine : "";
+            return invalidInput(name + ":" + line, "not JSON: " + problem.getOriginalMessage() + where, problem);
         }
     }
 
@@ -220,25 +223,25 @@ interface ImportRecordReader {
 
         private final String name;
         private final CsvReader rows;
-        private final List<String> heading;
+        private final List<String> header;
 
         private CsvRecordReader(String name, BufferedReader text, int linesBefore) throws IOException {
             this.name = name;
             this.rows = new CsvReader(text, linesBefore + 1L);
-            List<String> first = heading(row());
+            List<String> first = header(row());
             // Excel writes the separator into a line of its own, and reads it there.
-            this.heading = first.equals(List.of("sep=")) ? heading(row()) : first;
-            rows.forgetPadding();
+            this.header = first.equals(List.of("sep=")) ? header(row()) : first;
+            rows.resetPadding();
             Optional<String> unknown =
-                    heading.stream().filter(cell -> !COLUMNS.contains(cell)).findFirst();
-            if (unknown.isPresent() && heading.containsAll(List.of("key", "value"))) {
-                throw fault(
+                    header.stream().filter(cell -> !COLUMNS.contains(cell)).findFirst();
+            if (unknown.isPresent() && header.containsAll(List.of("key", "value"))) {
+                throw invalidInput(
                         name + ":" + rows.line(),
                         "unknown column '" + unknown.get() + "'; remove it (supported columns: "
                                 + String.join(", ", new TreeSet<>(COLUMNS)) + ")",
                         null);
             }
-            if (new HashSet<>(heading).size() < heading.size() || !heading.containsAll(List.of("key", "value"))) {
+            if (new HashSet<>(header).size() < header.size() || !header.containsAll(List.of("key", "value"))) {
                 throw new CtlException(
                         ExitCode.USAGE,
                         name + ":" + rows.line() + ": expected a JSON object or a CSV header",
@@ -246,10 +249,10 @@ interface ImportRecordReader {
             }
         }
 
-        private static List<String> heading(List<String> row) {
+        private static List<String> header(List<String> row) {
             return row == null
                     ? List.of()
-                    : withoutEmptyEnd(row, 0).stream()
+                    : trimTrailingCells(row, 0).stream()
                             .map(cell -> cell.strip().toLowerCase(Locale.ROOT))
                             .toList();
         }
@@ -263,28 +266,28 @@ interface ImportRecordReader {
             if (row == null) {
                 return null;
             }
-            withoutEmptyEnd(row, heading.size());
+            trimTrailingCells(row, header.size());
             String origin = name + ":" + rows.line();
             try {
                 Check.argument(
-                        row.size() == heading.size(),
+                        row.size() == header.size(),
                         "%s cells, but the header has %s; quote any cell that contains a separator",
                         row.size(),
-                        heading.size());
+                        header.size());
                 KeyRecord item = KeyRecord.of(
                         cell(row, "key"),
                         cell(row, "key_encoding"),
                         cell(row, "value"),
                         cell(row, "encoding"),
                         cell(row, KeyRecord.TTL));
-                return checked(item, origin);
+                return toTransferRecord(item, origin);
             } catch (IllegalArgumentException e) {
-                throw fault(origin, e.getMessage(), e);
+                throw invalidInput(origin, e.getMessage(), e);
             }
         }
 
         @Override
-        public List<String> losses() {
+        public List<String> warnings() {
             return rows.paddedLine() == 0
                     ? List.of()
                     : List.of("spaces around a key or value are imported as part of it (first at " + name + ":"
@@ -295,12 +298,12 @@ interface ImportRecordReader {
             try {
                 return rows.next();
             } catch (IllegalArgumentException e) {
-                throw fault(name + ":" + rows.line(), e.getMessage(), e);
+                throw invalidInput(name + ":" + rows.line(), e.getMessage(), e);
             }
         }
 
         /** Spreadsheets also write the columns that somebody once touched. */
-        private static List<String> withoutEmptyEnd(List<String> row, int sizeMin) {
+        private static List<String> trimTrailingCells(List<String> row, int sizeMin) {
             while (row.size() > sizeMin && row.get(row.size() - 1).isEmpty()) {
                 row.remove(row.size() - 1);
             }
@@ -308,7 +311,7 @@ interface ImportRecordReader {
         }
 
         private String cell(List<String> row, String column) {
-            int index = heading.indexOf(column);
+            int index = header.indexOf(column);
             return index < 0 ? "" : row.get(index);
         }
     }

@@ -20,7 +20,7 @@ final class KeyHistoryBuffer {
     private final List<Gap> gaps = new ArrayList<>();
     private int count;
     private long bytes;
-    private long leftOut;
+    private long omitted;
 
     /** @param limit how many changes to keep, the newest ones */
     KeyHistoryBuffer(int limit) {
@@ -57,17 +57,17 @@ final class KeyHistoryBuffer {
             if (items.remove() instanceof Line oldest) {
                 count--;
                 bytes -= oldest.line().length();
-                leftOut++;
+                omitted++;
             }
         }
     }
 
     long total() {
-        return leftOut + count;
+        return omitted + count;
     }
 
-    long leftOut() {
-        return leftOut;
+    long omitted() {
+        return omitted;
     }
 
     /** All of them, also before the first change that is kept. */
@@ -117,16 +117,16 @@ final class KeyHistoryBuffer {
             } catch (JsonProcessingException e) {
                 throw new UncheckedIOException(e);
             }
-            boolean seen = node.has("stamp_millis");
+            boolean hasTimestamp = node.has("stamp_millis");
             Gap unseen = line.unseen();
             String keyEncoding = node.at("/key/encoding").asText();
             return new KeyEvent(
-                    seen
+                    hasTimestamp
                             ? Instant.ofEpochMilli(node.path("stamp_millis").asLong())
                                     .toString()
                             : null,
-                    seen || unseen.from() == null ? null : unseen.from().toString(),
-                    seen ? null : unseen.to().toString(),
+                    hasTimestamp || unseen.from() == null ? null : unseen.from().toString(),
+                    hasTimestamp ? null : unseen.to().toString(),
                     number(node, "index"),
                     number(node, "revision"),
                     node.path("change").asText(),

@@ -24,14 +24,14 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
     private static final long TO_THE_END = Long.MAX_VALUE;
 
     /** Empty when nothing tells more. */
-    Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> known) {
-        if (known.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
+    Optional<KeyHistorySegment> next(Optional<KeyHistoryPosition> position) {
+        if (position.filter(end -> end.stampMillis() >= until.toEpochMilli()).isPresent()) {
             return Optional.empty();
         }
         for (long epoch : epochs()) {
-            boolean over = known.isPresent() ? epoch < known.get().epoch() : isOverBeforeStart(epoch);
-            if (!over && !opened(epoch).isAfter(until)) {
-                Optional<KeyHistorySegment> part = within(epoch, known.filter(end -> end.epoch() == epoch));
+            boolean over = position.isPresent() ? epoch < position.get().epoch() : endsBeforeRange(epoch);
+            if (!over && !epochStart(epoch).isAfter(until)) {
+                Optional<KeyHistorySegment> part = planEpoch(epoch, position.filter(end -> end.epoch() == epoch));
                 if (part.isPresent()) {
                     return part;
                 }
@@ -40,25 +40,25 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return Optional.empty();
     }
 
-    KeyHistoryPlan without(CatalogEntry damaged) {
+    KeyHistoryPlan without(CatalogEntry corrupt) {
         List<CatalogEntry> others =
-                entries.stream().filter(entry -> !entry.equals(damaged)).toList();
+                entries.stream().filter(entry -> !entry.equals(corrupt)).toList();
         return new KeyHistoryPlan(others, living, since, until);
     }
 
     /** Where the node's log has to follow a backup, because the node gives no older state than that of now. */
-    KeyHistoryPlan withoutPast() {
+    KeyHistoryPlan withoutOlderStates() {
         Optional<LiveWalRange> log = living.map(
                 whole -> new LiveWalRange(whole.epoch(), Math.max(whole.firstIndex(), 2), whole.sizeBytes()));
         return new KeyHistoryPlan(entries, log, since, until);
     }
 
-    KeyHistoryPlan withoutLiving() {
+    KeyHistoryPlan withoutLiveLog() {
         return new KeyHistoryPlan(entries, Optional.empty(), since, until);
     }
 
     /** An epoch is the second in which it began; only the first one of a cluster has the number 1. */
-    static Instant opened(long epoch) {
+    static Instant epochStart(long epoch) {
         return Instant.ofEpochSecond(epoch);
     }
 
@@ -69,36 +69,41 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
         return epochs;
     }
 
-    private boolean isOverBeforeStart(long epoch) {
+    private boolean endsBeforeRange(long epoch) {
         Long next = epochs().higher(epoch);
-        return next != null && !opened(next).isAfter(since);
+        return next != null && !epochStart(next).isAfter(since);
     }
 
-    private Optional<KeyHistorySegment> within(long epoch, Optional<KeyHistoryPosition> known) {
+    private Optional<KeyHistorySegment> planEpoch(long epoch, Optional<KeyHistoryPosition> position) {
         Optional<LiveWalRange> log = living.filter(each -> each.epoch() == epoch);
-        List<BackupChain> further = chains(epoch).stream()
-                .filter(chain -> known.isEmpty()
-                        || chain.end().last().index() > known.get().index())
+        List<BackupChain> candidates = chains(epoch).stream()
+                .filter(chain -> position.isEmpty()
+                        || chain.end().last().index() > position.get().index())
                 .filter(chain -> beginMillis(chain) <= until.toEpochMilli())
                 .toList();
-        List<BackupChain> inTime = further.stream()
-                .filter(chain -> known.isPresent()
-                        ? chain.firstPoint().index() <= known.get().index()
+        List<BackupChain> covering = candidates.stream()
+                .filter(chain -> position.isPresent()
+                        ? chain.firstPoint().index() <= position.get().index()
                         : beginMillis(chain) <= since.toEpochMilli())
                 .toList();
-        Optional<BackupChain> best = (inTime.isEmpty() ? earliest(further) : inTime)
+        Optional<BackupChain> best = (covering.isEmpty() ? earliest(candidates) : covering)
                 .stream()
-                        .max(Comparator.comparingLong((BackupChain chain) -> reach(chain, log))
+                        .max(Comparator.comparingLong((BackupChain chain) -> coveredIndex(chain, log))
                                 .thenComparing(BackupChain::sizeBytes, Comparator.reverseOrder()));
         boolean whole = log.filter(each -> each.firstIndex() == 1).isPresent();
-        boolean worse = best.isEmpty()
+        boolean preferLiveLog = best.isEmpty()
                 || whole
-                        && (inTime.isEmpty() || reach(best.get(), log) < TO_THE_END || isLarger(best.get(), log.get()));
-        if (log.isPresent() && worse) {
+                        && (covering.isEmpty()
+                                || coveredIndex(best.get(), log) < TO_THE_END
+                                || isLarger(best.get(), log.get()));
+        if (log.isPresent() && preferLiveLog) {
             return Optional.of(new KeyHistorySegment(epoch, List.of(), true, true));
         }
         return best.map(chain -> new KeyHistorySegment(
-                epoch, chain.archives(), !isLateEnough(chain) && leadsOn(log, chain), reach(chain, log) == TO_THE_END));
+                epoch,
+                chain.archives(),
+                !coversRangeEnd(chain) && continuesChain(log, chain),
+                coveredIndex(chain, log) == TO_THE_END));
     }
 
     private List<BackupChain> chains(long epoch) {
@@ -118,18 +123,18 @@ record KeyHistoryPlan(List<CatalogEntry> entries, Optional<LiveWalRange> living,
                 .toList();
     }
 
-    private long reach(BackupChain chain, Optional<LiveWalRange> log) {
-        return isLateEnough(chain) || leadsOn(log, chain)
+    private long coveredIndex(BackupChain chain, Optional<LiveWalRange> log) {
+        return coversRangeEnd(chain) || continuesChain(log, chain)
                 ? TO_THE_END
                 : chain.end().last().index();
     }
 
-    private boolean isLateEnough(BackupChain chain) {
+    private boolean coversRangeEnd(BackupChain chain) {
         return chain.end().lastStampMillis() >= until.toEpochMilli();
     }
 
     /** The last entry itself must be in the log: it shows that both are of one history. */
-    private static boolean leadsOn(Optional<LiveWalRange> log, BackupChain chain) {
+    private static boolean continuesChain(Optional<LiveWalRange> log, BackupChain chain) {
         return log.filter(each -> each.firstIndex() <= chain.end().last().index())
                 .isPresent();
     }

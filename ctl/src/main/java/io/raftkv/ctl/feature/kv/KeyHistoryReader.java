@@ -46,30 +46,31 @@ import java.util.function.Predicate;
  * compared with it.
  */
 final class KeyHistoryReader {
-    private static final int TOLD_EVERY = 1000;
+    private static final int PROGRESS_INTERVAL = 1000;
 
     private final Output output;
     private final KeyHistorySources sources;
     private final KeyHistoryQuery query;
-    private final KeyHistoryBuffer found;
-    private final Map<String, String> damaged = new HashMap<>();
+    private final KeyHistoryBuffer changes;
+    private final Map<String, String> corruptArchives = new HashMap<>();
     private KeyHistoryPlan plan;
-    private Optional<CtlException> nobody;
-    private Optional<KeyHistoryPosition> known = Optional.empty();
+    private Optional<CtlException> nodeFailure;
+    private Optional<KeyHistoryPosition> position = Optional.empty();
     private Optional<Path> state = Optional.empty();
     private int parts;
-    private boolean problems;
+    private boolean incomplete;
     /** Whether the node can give older states than that of now. */
-    private boolean past = true;
+    private boolean olderStatesSupported = true;
     /** When the changes happened of which only the result is known. */
-    private Gap unseen;
+    private Gap currentGap;
 
-    private KeyHistoryReader(Output output, KeyHistorySources sources, KeyHistoryQuery query, KeyHistoryBuffer found) {
+    private KeyHistoryReader(
+            Output output, KeyHistorySources sources, KeyHistoryQuery query, KeyHistoryBuffer changes) {
         this.output = output;
         this.sources = sources;
         this.query = query;
-        this.found = found;
-        this.nobody = sources.nobody();
+        this.changes = changes;
+        this.nodeFailure = sources.nobody();
         this.plan = new KeyHistoryPlan(
                 sources.archives().map(ClusterArchives::present).orElse(List.of()),
                 sources.living().map(LiveWalSource::log),
@@ -87,21 +88,23 @@ final class KeyHistoryReader {
             KeyHistorySources sources,
             KeyHistoryQuery query,
             Path directory,
-            KeyHistoryBuffer found)
+            KeyHistoryBuffer changes)
             throws IOException {
         Path program = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
-        KeyHistoryReader reading = new KeyHistoryReader(output, sources, query, found);
+        KeyHistoryReader reader = new KeyHistoryReader(output, sources, query, changes);
         try (Closeable kept = kept(sources, output);
-                TemporaryRestoreDirectory place = TemporaryRestoreDirectory.claim(
-                        directory, left -> output.remark("removed temporary files left by a killed command: " + left));
+                TemporaryRestoreDirectory workspace = TemporaryRestoreDirectory.create(
+                        directory,
+                        leftover -> output.warnUnlessQuiet(
+                                "removed temporary files left by a killed command: " + leftover));
                 StepProgress progress = new StepProgress(output)) {
             OfflineAgentRunner agent =
                     new OfflineAgentRunner(invocation.hosts().thisMachine(), program.toString(), false);
-            reading.run(agent.throwaway(), place, progress);
-            place.requireUninterrupted();
+            reader.run(agent.exitWithParent(), workspace, progress);
+            workspace.requireUninterrupted();
         }
-        return !reading.problems;
+        return !reader.incomplete;
     }
 
     /** While this is open, nobody deletes the archives. */
@@ -109,41 +112,44 @@ final class KeyHistoryReader {
         if (sources.archives().isEmpty()) {
             return () -> {};
         }
-        RepositoryLock lock = sources.archives().get().repository().lockShared("kv history", output::remark);
+        RepositoryLock lock = sources.archives().get().repository().lockShared("kv history", output::warnUnlessQuiet);
         return lock::close;
     }
 
-    private void run(OfflineAgentRunner agent, TemporaryRestoreDirectory place, StepProgress progress)
+    private void run(OfflineAgentRunner agent, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
-        boolean toTheEnd = false;
-        for (Optional<KeyHistorySegment> next = plan.next(known);
-                next.isPresent() && !toTheEnd;
-                next = plan.next(known)) {
-            KeyHistorySegment part = next.get();
-            if (unpack(part, place, progress)) {
+        boolean reachedEnd = false;
+        for (Optional<KeyHistorySegment> next = plan.next(position);
+                next.isPresent() && !reachedEnd;
+                next = plan.next(position)) {
+            KeyHistorySegment keyHistorySegment = next.get();
+            if (unpack(keyHistorySegment, workspace, progress)) {
                 progress.close();
-                replay(agent, part, place);
-                new LocalDisk().deleteTree(place.data());
-                toTheEnd = part.last();
-                if (part.living()) {
-                    nobody = sources.living().flatMap(LiveWalSource::doubt);
-                    toTheEnd &= nobody.isEmpty();
-                    plan = plan.withoutLiving();
+                replay(agent, keyHistorySegment, workspace);
+                new LocalDisk().deleteTree(workspace.data());
+                reachedEnd = keyHistorySegment.last();
+                if (keyHistorySegment.living()) {
+                    nodeFailure = sources.living().flatMap(LiveWalSource::stalenessWarning);
+                    reachedEnd &= nodeFailure.isEmpty();
+                    plan = plan.withoutLiveLog();
                 }
             }
         }
-        if (known.isEmpty()) {
-            throw nothing();
+        if (position.isEmpty()) {
+            throw noHistoryError();
         }
-        if (!toTheEnd && known.get().stampMillis() < query.until().toEpochMilli()) {
-            untold(query.until(), flaw(known.get(), Long.MAX_VALUE).or(() -> nobody.map(CtlException::getMessage)));
+        if (!reachedEnd && position.get().stampMillis() < query.until().toEpochMilli()) {
+            recordUncovered(
+                    query.until(),
+                    defect(position.get(), Long.MAX_VALUE).or(() -> nodeFailure.map(CtlException::getMessage)));
         }
     }
 
-    private CtlException nothing() {
-        String backups = flaw(entry -> true)
+    private CtlException noHistoryError() {
+        String backups = defect(entry -> true)
                 .orElse(sources.archives().isEmpty() ? "no repository is configured" : "no backup covers that time");
-        return nobody.map(node -> new CtlException(
+        return nodeFailure
+                .map(node -> new CtlException(
                         node.exitCode(),
                         node.getMessage() + "; " + backups,
                         node.remedy().orElse(null)))
@@ -151,15 +157,16 @@ final class KeyHistoryReader {
     }
 
     /** @return false if something could not be read: then the plan is another one */
-    private boolean unpack(KeyHistorySegment part, TemporaryRestoreDirectory place, StepProgress progress)
+    private boolean unpack(
+            KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
-        Path log = place.path().resolve("log.tar.gz");
-        if (part.living() && !fetch(part, log, place, progress)) {
+        Path log = workspace.path().resolve("log.tar.gz");
+        if (keyHistorySegment.living() && !fetch(keyHistorySegment, log, workspace, progress)) {
             return false;
         }
         Map<Path, CatalogEntry> entries = new HashMap<>();
         List<Path> files = new ArrayList<>();
-        for (CatalogEntry entry : part.archives()) {
+        for (CatalogEntry entry : keyHistorySegment.archives()) {
             Path file = sources.archives()
                     .orElseThrow()
                     .file(entry)
@@ -168,78 +175,81 @@ final class KeyHistoryReader {
             entries.put(file, entry);
             files.add(file);
         }
-        if (part.living()) {
+        if (keyHistorySegment.living()) {
             files.add(log);
         }
         try {
-            unpack(files, place, progress);
+            unpack(files, workspace, progress);
             return true;
         } catch (BackupInvalidException e) {
             CatalogEntry entry = entries.get(e.archive());
             if (entry == null) {
-                return withoutLiving(new CtlException(
+                return dropLiveLog(new CtlException(
                         ExitCode.DAMAGED, "cannot read the WAL fetched from a node: " + e.reason(), null, e));
             }
-            damaged.put(entry.id(), entry.id() + " cannot be read: " + e.reason());
-            output.remark(damaged.get(entry.id()));
+            corruptArchives.put(entry.id(), entry.id() + " cannot be read: " + e.reason());
+            output.warnUnlessQuiet(corruptArchives.get(entry.id()));
             plan = plan.without(entry);
             return false;
         } finally {
             Files.deleteIfExists(log);
-            for (CatalogEntry entry : part.archives()) {
+            for (CatalogEntry entry : keyHistorySegment.archives()) {
                 sources.archives().orElseThrow().repository().release(entry);
             }
         }
     }
 
-    private void unpack(List<Path> files, TemporaryRestoreDirectory place, StepProgress progress) throws IOException {
+    private void unpack(List<Path> files, TemporaryRestoreDirectory workspace, StepProgress progress)
+            throws IOException {
         Optional<BackupKey> key = sources.archives().flatMap(ClusterArchives::key);
         if (files.size() == 1) {
             new BackupExtractor(new LocalDisk(), key)
-                    .extractAsItIs(files.get(0), place.data(), place.watched(progress.step("unpack")));
+                    .extractVerbatim(files.get(0), workspace.data(), workspace.interruptible(progress.step("unpack")));
             return;
         }
         RestorePoint end = new RestorePointSearch(new LocalDisk(), key)
-                .find(files, RestoreTarget.LATEST, place.watched(progress.step("verify")));
-        place.unpack(end, key, progress.step("unpack"));
+                .find(files, RestoreTarget.LATEST, workspace.interruptible(progress.step("verify")));
+        workspace.unpack(end, key, progress.step("unpack"));
     }
 
-    private boolean fetch(KeyHistorySegment part, Path log, TemporaryRestoreDirectory place, StepProgress progress)
+    private boolean fetch(
+            KeyHistorySegment keyHistorySegment, Path log, TemporaryRestoreDirectory workspace, StepProgress progress)
             throws IOException {
         LiveWalSource node = sources.living().orElseThrow();
-        List<CatalogEntry> archives = part.archives();
+        List<CatalogEntry> archives = keyHistorySegment.archives();
         try {
             node.fetch(
                     archives.isEmpty()
                             ? Optional.empty()
                             : Optional.of(archives.get(archives.size() - 1).continuation()),
-                    past,
+                    olderStatesSupported,
                     log,
-                    place.watched(progress.step("WAL of " + node.id())));
+                    workspace.interruptible(progress.step("WAL of " + node.id())));
             return true;
         } catch (CtlException e) {
-            place.requireUninterrupted();
-            if (past && e instanceof AgentException old && old.errorCode() == ErrorCode.BAD_REQUEST) {
-                past = false;
-                plan = plan.withoutPast();
+            workspace.requireUninterrupted();
+            if (olderStatesSupported && e instanceof AgentException old && old.errorCode() == ErrorCode.BAD_REQUEST) {
+                olderStatesSupported = false;
+                plan = plan.withoutOlderStates();
                 return false;
             }
-            return withoutLiving(e);
+            return dropLiveLog(e);
         } catch (BackupTransferException e) {
-            place.requireUninterrupted();
-            return withoutLiving(new CtlException(ExitCode.FAILURE, e.getMessage(), "run the command again", e));
+            workspace.requireUninterrupted();
+            return dropLiveLog(new CtlException(ExitCode.FAILURE, e.getMessage(), "run the command again", e));
         }
     }
 
-    private boolean withoutLiving(CtlException reason) {
-        nobody = Optional.of(reason);
-        plan = plan.withoutLiving();
+    private boolean dropLiveLog(CtlException reason) {
+        nodeFailure = Optional.of(reason);
+        plan = plan.withoutLiveLog();
         return false;
     }
 
-    private void replay(OfflineAgentRunner agent, KeyHistorySegment part, TemporaryRestoreDirectory place)
+    private void replay(
+            OfflineAgentRunner agent, KeyHistorySegment keyHistorySegment, TemporaryRestoreDirectory workspace)
             throws IOException {
-        Path kept = place.path().resolve("state-" + ++parts);
+        Path kept = workspace.path().resolve("state-" + ++parts);
         List<String> arguments = new ArrayList<>(List.of("history", "-o", "json"));
         arguments.addAll(query.words());
         arguments.addAll(List.of("--since", query.since().toString()));
@@ -248,19 +258,19 @@ final class KeyHistoryReader {
         }
         state.ifPresent(earlier -> arguments.addAll(List.of("--after-state", earlier.toString())));
         arguments.addAll(List.of(
-                "--keep-state", kept.toString(), "--work-dir", place.path().toString(), "--"));
-        arguments.add(place.data().toString());
+                "--keep-state", kept.toString(), "--work-dir", workspace.path().toString(), "--"));
+        arguments.add(workspace.data().toString());
         OfflineRunResult result;
         try (OperationProgress waiting = new OperationProgress(output)) {
             ProgressListener listener = waiting.started(parts, "replay");
             result = agent.run(arguments, line -> {
-                hear(part, line);
-                if (found.total() > 0 && found.total() % TOLD_EVERY == 0) {
-                    listener.note(found.total() + " changes");
+                onLine(keyHistorySegment, line);
+                if (changes.total() > 0 && changes.total() % PROGRESS_INTERVAL == 0) {
+                    listener.note(changes.total() + " changes");
                 }
             });
         } catch (CtlException e) {
-            place.requireUninterrupted();
+            workspace.requireUninterrupted();
             throw e.exitCode() != ExitCode.USAGE
                     ? e
                     : new CtlException(
@@ -278,9 +288,9 @@ final class KeyHistoryReader {
         state = Optional.of(kept);
     }
 
-    private void hear(KeyHistorySegment part, String line) {
+    private void onLine(KeyHistorySegment keyHistorySegment, String line) {
         if (line.startsWith("{\"kind\":\"KeyChange\"")) {
-            found.add(line, unseen);
+            changes.add(line, currentGap);
             return;
         }
         JsonNode point;
@@ -293,75 +303,77 @@ final class KeyHistoryReader {
                     "check that both programs have the same version: raftkv-agent --version",
                     e);
         }
-        KeyHistoryPosition here = new KeyHistoryPosition(
-                part.epoch(),
+        KeyHistoryPosition current = new KeyHistoryPosition(
+                keyHistorySegment.epoch(),
                 point.path("index").asLong(),
                 point.path("stamp_millis").asLong());
         if (point.path("kind").asText().equals("HistoryEnd")) {
-            known = Optional.of(here);
-        } else if (!point.path("complete").asBoolean() || isOfAnotherEpoch(here)) {
-            unseen = begin(here);
+            position = Optional.of(current);
+        } else if (!point.path("complete").asBoolean() || isNewEpoch(current)) {
+            currentGap = gapBefore(current);
         }
     }
 
     /** A restore goes on from a state that is known, and loses what was written since. */
-    private boolean isOfAnotherEpoch(KeyHistoryPosition here) {
-        return known.filter(end -> end.epoch() != here.epoch()).isPresent();
+    private boolean isNewEpoch(KeyHistoryPosition current) {
+        return position.filter(end -> end.epoch() != current.epoch()).isPresent();
     }
 
     /** @return the time before this log, of which only the state at its end is known */
-    private Gap begin(KeyHistoryPosition here) {
-        Instant to = Instant.ofEpochMilli(here.stampMillis());
-        if (isOfAnotherEpoch(here)) {
-            Instant opened = KeyHistoryPlan.opened(here.epoch());
-            return gap(opened.isAfter(to) ? opened : to, "the cluster was restored or recovered at " + opened);
+    private Gap gapBefore(KeyHistoryPosition current) {
+        Instant to = Instant.ofEpochMilli(current.stampMillis());
+        if (isNewEpoch(current)) {
+            Instant epochStart = KeyHistoryPlan.epochStart(current.epoch());
+            return gap(
+                    epochStart.isAfter(to) ? epochStart : to, "the cluster was restored or recovered at " + epochStart);
         }
-        if (known.isPresent()) {
-            return untold(to, flaw(known.get(), here.index()));
+        if (position.isPresent()) {
+            return recordUncovered(to, defect(position.get(), current.index()));
         }
         if (to.isAfter(query.since())) {
-            untold(to, flaw(new KeyHistoryPosition(here.epoch(), -1, 0), here.index()));
+            recordUncovered(to, defect(new KeyHistoryPosition(current.epoch(), -1, 0), current.index()));
         }
         return new Gap(null, to, null);
     }
 
-    /** @param flaw of what should have told; empty if no backup was made */
-    private Gap untold(Instant to, Optional<String> flaw) {
-        problems |= flaw.isPresent();
-        return gap(to, flaw.orElse(null));
+    /** @param defect of what should have told; empty if no backup was made */
+    private Gap recordUncovered(Instant to, Optional<String> defect) {
+        incomplete |= defect.isPresent();
+        return gap(to, defect.orElse(null));
     }
 
     /** From what is known, or else from the beginning of what is asked. */
     private Gap gap(Instant to, String reason) {
-        Instant from = known.map(end -> Instant.ofEpochMilli(end.stampMillis())).orElse(query.since());
+        Instant from =
+                position.map(end -> Instant.ofEpochMilli(end.stampMillis())).orElse(query.since());
         Gap gap = new Gap(from, to, reason);
-        found.add(gap);
+        changes.add(gap);
         return gap;
     }
 
     /** Of the first backup that should tell what came after one entry and before another. */
-    private Optional<String> flaw(KeyHistoryPosition after, long before) {
-        return flaw(entry -> entry.epoch() == after.epoch()
+    private Optional<String> defect(KeyHistoryPosition after, long before) {
+        return defect(entry -> entry.epoch() == after.epoch()
                 && entry.last().index() > after.index()
                 && entry.snapshot().index() < before);
     }
 
-    private Optional<String> flaw(Predicate<CatalogEntry> wanted) {
+    private Optional<String> defect(Predicate<CatalogEntry> wanted) {
         BackupChains chains = BackupChains.of(plan.entries());
         return sources.unreachable()
                 .map(CtlException::getMessage)
                 .or(() -> sources.archives().map(ClusterArchives::all).orElse(List.of()).stream()
                         .filter(wanted)
-                        .flatMap(entry -> flaw(entry, chains).stream())
+                        .flatMap(entry -> defect(entry, chains).stream())
                         .findFirst());
     }
 
-    private Optional<String> flaw(CatalogEntry entry, BackupChains chains) {
-        if (damaged.containsKey(entry.id())) {
-            return Optional.of(damaged.get(entry.id()));
+    private Optional<String> defect(CatalogEntry entry, BackupChains chains) {
+        if (corruptArchives.containsKey(entry.id())) {
+            return Optional.of(corruptArchives.get(entry.id()));
         }
         return plan.entries().contains(entry)
-                ? chains.flaw(entry.id())
+                ? chains.problem(entry.id())
                 : Optional.of("the archive of " + entry.id() + " is missing, or its size has changed");
     }
 }

@@ -42,9 +42,9 @@ record KeyHistorySources(
         } catch (CtlException e) {
             return withoutArchives(living, nobody, repository, e);
         } catch (RemoteStorageException e) {
-            CtlException away =
+            CtlException unavailable =
                     new CtlException(e.exitCode(), e.getMessage(), e.remedy().orElse(null), e);
-            return withoutArchives(living, nobody, repository, away);
+            return withoutArchives(living, nobody, repository, unavailable);
         }
     }
 
@@ -53,17 +53,17 @@ record KeyHistorySources(
             Optional<LiveWalSource> living,
             Optional<CtlException> nobody,
             RepositoryOption repository,
-            CtlException why) {
-        if (living.isEmpty() || repository.isGiven() || why.exitCode() == ExitCode.USAGE) {
-            throw why;
+            CtlException cause) {
+        if (living.isEmpty() || repository.isGiven() || cause.exitCode() == ExitCode.USAGE) {
+            throw cause;
         }
-        return new KeyHistorySources(Optional.empty(), living, nobody, Optional.of(why));
+        return new KeyHistorySources(Optional.empty(), living, nobody, Optional.of(cause));
     }
 
     /** A machine that only has the backups need not know any cluster. */
     private static Optional<ClusterStatus> status(Invocation invocation) {
         try {
-            return Optional.of(invocation.survey().take());
+            return Optional.of(invocation.survey().collect());
         } catch (NoContextSelectedException backupsOnly) {
             return Optional.empty();
         }

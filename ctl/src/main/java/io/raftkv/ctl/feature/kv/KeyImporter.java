@@ -42,16 +42,16 @@ final class KeyImporter implements Closeable {
     private final ProgressBar progress;
     private final boolean onlyAbsent;
     private final ExecutorService threads =
-            Executors.newFixedThreadPool(BATCHES_IN_FLIGHT_MAX, DaemonThreads.named("import"));
+            Executors.newFixedThreadPool(BATCHES_IN_FLIGHT_MAX, DaemonThreads.factory("import"));
     private final Semaphore inFlight = new Semaphore(BATCHES_IN_FLIGHT_MAX);
     private final Set<Bytes> pendingKeys = new HashSet<>();
     private long pendingKeyBytes;
 
     private final List<ImportSummary.Failed> failed = new ArrayList<>();
     private long written;
-    private long leftAlone;
+    private long skippedExisting;
     private long bytes;
-    private CtlException stopped;
+    private CtlException fatalError;
 
     /** @param onlyAbsent leaves keys alone that exist; of a key that occurs twice, the first value stays then */
     public KeyImporter(AgentClient client, ProgressBar progress, boolean onlyAbsent) {
@@ -62,7 +62,7 @@ final class KeyImporter implements Closeable {
 
     public ImportSummary run(RecordSource all) throws IOException {
         long start = System.nanoTime();
-        RecordSource source = onlyAbsent ? new ExistingKeyFilter(all, client, this::leaveAlone) : all;
+        RecordSource source = onlyAbsent ? new ExistingKeyFilter(all, client, this::skipExisting) : all;
         PutBatch batch = new PutBatch(onlyAbsent);
         for (TransferRecord next = read(source); next != null && !isStopped(); next = read(source)) {
             Bytes key = Bytes.wrap(next.key());
@@ -76,8 +76,8 @@ final class KeyImporter implements Closeable {
             }
             pendingKeys.add(key);
             pendingKeyBytes += next.key().length;
-            if (PutBatch.travelsAlone(next)) {
-                sendAlone(next);
+            if (PutBatch.isTooLargeToBatch(next)) {
+                sendUnbatched(next);
                 continue;
             }
             batch.add(next);
@@ -90,7 +90,7 @@ final class KeyImporter implements Closeable {
         awaitAll();
         Duration duration = Duration.ofNanos(System.nanoTime() - start);
         synchronized (this) {
-            return new ImportSummary(written, leftAlone, failed, source.skipped(), bytes, duration.toMillis());
+            return new ImportSummary(written, skippedExisting, failed, source.skipped(), bytes, duration.toMillis());
         }
     }
 
@@ -107,8 +107,8 @@ final class KeyImporter implements Closeable {
     }
 
     /** The error that ended the import early, or {@code null}. */
-    public synchronized CtlException stopped() {
-        return stopped;
+    public synchronized CtlException fatalError() {
+        return fatalError;
     }
 
     /** Keys confirmed so far; may be asked from another thread. */
@@ -117,11 +117,11 @@ final class KeyImporter implements Closeable {
     }
 
     private synchronized boolean isStopped() {
-        return stopped != null;
+        return fatalError != null;
     }
 
-    private synchronized void leaveAlone(TransferRecord item) {
-        leftAlone++;
+    private synchronized void skipExisting(TransferRecord item) {
+        skippedExisting++;
         progress.advance(item.value().length);
     }
 
@@ -134,7 +134,7 @@ final class KeyImporter implements Closeable {
         threads.execute(() -> {
             try {
                 client.batch(body);
-                succeeded(batch.records());
+                recordSuccess(batch.records());
             } catch (AgentException e) {
                 if (e.concernsOneKey() || e.errorCode() == ErrorCode.CONDITION_FAILED) {
                     batch.records().forEach(this::put); // find out which of them it is
@@ -149,7 +149,7 @@ final class KeyImporter implements Closeable {
         });
     }
 
-    private void sendAlone(TransferRecord item) {
+    private void sendUnbatched(TransferRecord item) {
         inFlight.acquireUninterruptibly();
         threads.execute(() -> {
             try {
@@ -164,12 +164,12 @@ final class KeyImporter implements Closeable {
         try {
             WriteCondition condition = onlyAbsent ? WriteCondition.IF_ABSENT : WriteCondition.ALWAYS;
             client.put(item.key(), item.value(), condition, item.ttl());
-            succeeded(List.of(item));
+            recordSuccess(List.of(item));
         } catch (AgentException e) {
             if (e.errorCode() == ErrorCode.CONDITION_FAILED) {
-                leaveAlone(item);
+                skipExisting(item);
             } else if (e.concernsOneKey()) {
-                refused(item, e);
+                recordFailure(item, e);
             } else {
                 stop(List.of(item), e);
             }
@@ -183,7 +183,7 @@ final class KeyImporter implements Closeable {
         inFlight.release(BATCHES_IN_FLIGHT_MAX);
     }
 
-    private synchronized void succeeded(List<TransferRecord> records) {
+    private synchronized void recordSuccess(List<TransferRecord> records) {
         written += records.size();
         long size = records.stream().mapToLong(item -> item.value().length).sum();
         bytes += size;
@@ -191,15 +191,15 @@ final class KeyImporter implements Closeable {
         progress.advance(size);
     }
 
-    private synchronized void refused(TransferRecord item, CtlException reason) {
+    private synchronized void recordFailure(TransferRecord item, CtlException reason) {
         String key = new String(item.key(), StandardCharsets.UTF_8);
         failed.add(new ImportSummary.Failed(key, item.origin(), reason.getMessage()));
     }
 
     private synchronized void stop(List<TransferRecord> records, CtlException reason) {
-        records.forEach(item -> refused(item, reason));
-        if (stopped == null) {
-            stopped = reason;
+        records.forEach(item -> recordFailure(item, reason));
+        if (fatalError == null) {
+            fatalError = reason;
         }
     }
 
@@ -228,7 +228,7 @@ final class KeyImporter implements Closeable {
         }
 
         /** Whether a value is too large to share a request with others. */
-        static boolean travelsAlone(TransferRecord item) {
+        static boolean isTooLargeToBatch(TransferRecord item) {
             return item.value().length > BYTES_MAX / 2;
         }
 
@@ -238,7 +238,7 @@ final class KeyImporter implements Closeable {
             write("key", "key_encoding", item.key());
             write("value", "encoding", item.value());
             if (item.ttl().isPresent()) {
-                json.writeStringField("ttl", KeyTtl.text(item.ttl().get()));
+                json.writeStringField("ttl", KeyTtl.format(item.ttl().get()));
             }
             json.writeEndObject();
             records.add(item);

@@ -101,7 +101,7 @@ public final class KvCommand extends GroupCommand {
             int size = entry.value().length;
             if (file != null) {
                 Files.write(file, entry.value());
-                invocation.say(size + " bytes, revision " + entry.revision() + ", written to " + file);
+                invocation.info(size + " bytes, revision " + entry.revision() + ", written to " + file);
                 return ExitCode.OK;
             }
             OutputFormat format = invocation.output().format();
@@ -110,24 +110,24 @@ public final class KvCommand extends GroupCommand {
                 return ExitCode.OK;
             }
             String base64 = Base64.getEncoder().encodeToString(entry.value());
-            KeyTtl life = entry.life();
-            Long left = life instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
-            String session = life instanceof KeyTtl.OfSession bound ? bound.id() : null;
-            Table table = life.equals(KeyTtl.PERMANENT)
+            KeyTtl keyTtl = entry.life();
+            Long remainingMillis = keyTtl instanceof KeyTtl.Timed timed ? timed.leftMillis() : null;
+            String session = keyTtl instanceof KeyTtl.OfSession bound ? bound.id() : null;
+            Table table = keyTtl.equals(KeyTtl.PERMANENT)
                     ? Table.withHeadings("KEY", "REVISION", "SIZE").row(key.text(), entry.revision(), size)
                     : Table.withHeadings("KEY", "REVISION", "SIZE", ExpiryFormat.HEADING)
-                            .row(key.text(), entry.revision(), size, ExpiryFormat.of(life));
-            Value value = new Value(key.text(), base64, "base64", entry.revision(), size, left, session);
+                            .row(key.text(), entry.revision(), size, ExpiryFormat.of(keyTtl));
+            Value value = new Value(key.text(), base64, "base64", entry.revision(), size, remainingMillis, session);
             invocation.print(CommandReport.of("KeyValue", value).table(table).name(key.text()));
             return ExitCode.OK;
         }
 
         /** Exactly the value; on a terminal, a line end follows, so that the prompt starts on a new line. */
         private static void writeRaw(Invocation invocation, byte[] value) {
-            invocation.output().raw(value);
-            boolean endsOpen = value.length > 0 && value[value.length - 1] != '\n';
-            if (endsOpen && invocation.output().console().outTerminal()) {
-                invocation.output().raw(new byte[] {'\n'});
+            invocation.output().writeRaw(value);
+            boolean lacksNewline = value.length > 0 && value[value.length - 1] != '\n';
+            if (lacksNewline && invocation.output().console().outTerminal()) {
+                invocation.output().writeRaw(new byte[] {'\n'});
             }
         }
     }
@@ -179,26 +179,27 @@ public final class KvCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            KeyTtl life = TtlSupportCheck.option("--ttl", ttl);
+            KeyTtl keyTtl = TtlSupportCheck.parseTtlOption("--ttl", ttl);
             byte[] content = content(invocation);
-            String ends =
-                    life.ttl().map(time -> "  expires " + ExpiryFormat.of(life)).orElse("");
-            TtlSupportCheck timed = new TtlSupportCheck(
-                    invocation::client, invocation.output(), life.ttl().map(time -> key.bytes()));
+            String expirySuffix = keyTtl.ttl()
+                    .map(time -> "  expires " + ExpiryFormat.of(keyTtl))
+                    .orElse("");
+            TtlSupportCheck ttlCheck = new TtlSupportCheck(
+                    invocation::client, invocation.output(), keyTtl.ttl().map(time -> key.bytes()));
             Plan plan = new Plan(
                     "Put " + key.text() + " in " + invocation.context().name(),
-                    List.of("write " + content.length + " bytes" + ends),
-                    timed.consequences());
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+                    List.of("write " + content.length + " bytes" + expirySuffix),
+                    ttlCheck.consequences());
+            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
-            WriteCondition when = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
-            timed.begin();
-            long revision = invocation.client().put(key.bytes(), content, when, life.ttl());
-            Long ttlMillis = life.ttl().map(Duration::toMillis).orElse(null);
+            WriteCondition writeCondition = condition == null ? WriteCondition.ALWAYS : condition.toCondition();
+            ttlCheck.requireSupport();
+            long revision = invocation.client().put(key.bytes(), content, writeCondition, keyTtl.ttl());
+            Long ttlMillis = keyTtl.ttl().map(Duration::toMillis).orElse(null);
             invocation.print(
                     CommandReport.of("KeyWritten", new Written(key.text(), revision, content.length, ttlMillis))
-                            .line(key.text(), "  revision ", revision, ends)
+                            .line(key.text(), "  revision ", revision, expirySuffix)
                             .name(key.text()));
             return ExitCode.OK;
         }
@@ -282,7 +283,7 @@ public final class KvCommand extends GroupCommand {
                 throw new CtlException(ExitCode.USAGE, "--limit must not be negative: " + limit);
             }
             boolean withValues = values || invocation.output().format() == OutputFormat.WIDE;
-            int page = KeyPager.firstPage(withValues);
+            int page = KeyPager.firstPageSize(withValues);
             KeyQuery query = new KeyQuery(
                     KeyPrefix.choose(invocation, prefix, prefixOption),
                     Optional.ofNullable(start),
@@ -315,17 +316,17 @@ public final class KvCommand extends GroupCommand {
 
         private static Table table(List<JsonNode> keys) {
             List<Object[]> rows = new ArrayList<>();
-            boolean anyEnds = false;
+            boolean anyExpires = false;
             for (JsonNode each : keys) {
                 KeyRecord item = KeyRecord.parse(each);
-                String size = HumanSize.of(item.value().length);
+                String size = HumanSize.format(item.value().length);
                 rows.add(new Object[] {each.path("key").asText(), item.revision(), size, ExpiryFormat.of(item.life())});
-                anyEnds |= !item.life().equals(KeyTtl.PERMANENT);
+                anyExpires |= !item.life().equals(KeyTtl.PERMANENT);
             }
             Column[] columns = {
                 Column.left("KEY"), Column.right("REVISION"), Column.right("SIZE"), Column.left(ExpiryFormat.HEADING)
             };
-            int shown = anyEnds ? columns.length : columns.length - 1;
+            int shown = anyExpires ? columns.length : columns.length - 1;
             Table table = Table.of(Arrays.copyOf(columns, shown));
             rows.forEach(row -> table.row(Arrays.copyOf(row, shown)));
             return table;

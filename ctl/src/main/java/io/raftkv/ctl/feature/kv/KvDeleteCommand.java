@@ -76,7 +76,7 @@ final class KvDeleteCommand extends CtlCommand {
     private void deleteKey(Invocation invocation) throws IOException {
         Plan plan =
                 new Plan("Delete " + key + " in " + invocation.context().name(), List.of("delete the key"), List.of());
-        if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+        if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
             return;
         }
         boolean existed = delete(invocation.client());
@@ -125,7 +125,7 @@ final class KvDeleteCommand extends CtlCommand {
                         : List.of(
                                 "the deletion is not atomic: keys that are written meanwhile may or may not be deleted",
                                 "locks with this prefix are deleted too"));
-        if ((count > 0 || change.dryRun()) && !new Confirmation(invocation, change).permits(plan)) {
+        if ((count > 0 || change.dryRun()) && !new Confirmation(invocation, change).confirm(plan)) {
             return;
         }
         long deleted = count == 0 ? 0 : deletion.run();

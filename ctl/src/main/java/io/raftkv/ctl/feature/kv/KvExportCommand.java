@@ -82,56 +82,57 @@ final class KvExportCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         if (prefix == null && file != null && file.endsWith("/") && !Files.isDirectory(TildeExpander.of(file))) {
-            invocation.say(
+            invocation.info(
                     "'" + file + "' ends with /, so it is used as the prefix; to export into a directory, use --dir");
             prefix = file;
             file = null;
         } else if (file != null && directory != null) {
             invocation.warn("'" + file + "' is ignored, because --dir is given; to select keys, use --prefix");
         }
-        KeyQuery query = KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPager.firstPage(true));
+        KeyQuery query =
+                KeyQuery.ofPrefix(KeyPrefix.choose(invocation, null, prefix), true, KeyPager.firstPageSize(true));
         KeyPager pages = new KeyPager(invocation.client(), query, 0);
         boolean toStdout = directory == null && (file == null || file.equals("-"));
         Summary summary;
         try (ProgressBar progress = invocation.output().progress("export", 0)) {
             summary = toStdout
-                    ? toLines(
+                    ? toNdjson(
                             pages, NdjsonTarget.to(invocation.output().console().out()), progress)
-                    : directory != null ? toTree(pages, progress) : toFile(invocation, pages, progress);
+                    : directory != null ? toDirectory(pages, progress) : toFile(invocation, pages, progress);
         }
-        for (RejectedKey refused : summary.refused()) {
-            invocation.warn(refused.key() + ": " + refused.reason());
+        for (RejectedKey rejectedKey : summary.refused()) {
+            invocation.warn(rejectedKey.key() + ": " + rejectedKey.reason());
         }
         if (directory != null && summary.withTtl() > 0) {
             invocation.warn(ExpiryFormat.keys(summary.withTtl(), "has", "have")
                     + " a TTL, which a directory export does not preserve; to keep TTLs, export without"
                     + " --dir");
         }
-        String words = "exported " + summary.exported() + " keys"
+        String message = "exported " + summary.exported() + " keys"
                 + (summary.ofSessions() > 0 ? ", " + summary.ofSessions() + " skipped (attached to sessions)" : "")
-                + "  " + HumanSize.of(summary.bytes());
+                + "  " + HumanSize.format(summary.bytes());
         if (toStdout) {
-            invocation.say(words);
+            invocation.info(message);
         } else {
             invocation.print(
-                    CommandReport.of("ExportSummary", summary).line(words).name(String.valueOf(summary.exported())));
+                    CommandReport.of("ExportSummary", summary).line(message).name(String.valueOf(summary.exported())));
         }
         return summary.refused().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private Summary toFile(Invocation invocation, KeyPager pages, ProgressBar progress) throws IOException {
         try (NdjsonTarget target = NdjsonTarget.file(TildeExpander.of(file));
-                InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> {
+                InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> {
                     target.discard();
                     return "interrupted: " + file + " was not written; run the command again";
                 })) {
-            Summary summary = toLines(pages, target, progress);
+            Summary summary = toNdjson(pages, target, progress);
             target.publish();
             return summary;
         }
     }
 
-    private static Summary toLines(KeyPager pages, NdjsonTarget target, ProgressBar progress) throws IOException {
+    private static Summary toNdjson(KeyPager pages, NdjsonTarget target, ProgressBar progress) throws IOException {
         Summary summary = copy(pages, progress, "keys", item -> {
             target.write(item);
             return Optional.empty();
@@ -140,7 +141,7 @@ final class KvExportCommand extends CtlCommand {
         return summary;
     }
 
-    private Summary toTree(KeyPager pages, ProgressBar progress) throws IOException {
+    private Summary toDirectory(KeyPager pages, ProgressBar progress) throws IOException {
         DirectoryTarget target = new DirectoryTarget(directory, prefix == null ? "" : prefix);
         return copy(pages, progress, "files", item -> target.write(item.key(), item.value()));
     }
@@ -270,7 +271,7 @@ final class KvExportCommand extends CtlCommand {
 
         public void write(KeyRecord item) throws IOException {
             String line = Json.mapper().writeValueAsString(item.toJson());
-            out.write(TerminalEscaper.ofMessage(line).getBytes(StandardCharsets.UTF_8));
+            out.write(TerminalEscaper.escapeMessage(line).getBytes(StandardCharsets.UTF_8));
             out.write('\n');
         }
 

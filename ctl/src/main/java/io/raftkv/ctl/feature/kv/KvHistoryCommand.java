@@ -58,9 +58,9 @@ import picocli.CommandLine.Parameters;
 final class KvHistoryCommand extends CtlCommand {
     private static final int LIMIT_MAX = 1_000_000;
     /** What the table shows of a value, and enough to cut it from. */
-    private static final int SHORT_VALUE = 40;
+    private static final int PREVIEW_LENGTH = 40;
 
-    private static final int SHORT_VALUE_BYTES = 4 * SHORT_VALUE;
+    private static final int PREVIEW_BYTES = 4 * PREVIEW_LENGTH;
 
     @Parameters(arity = "0..*", paramLabel = "KEY", description = "Show these keys.")
     private List<String> keys = List.of();
@@ -134,19 +134,20 @@ final class KvHistoryCommand extends CtlCommand {
         if (from.isAfter(to)) {
             throw new CtlException(ExitCode.USAGE, "--since is after --until");
         }
-        KeyHistoryQuery query = new KeyHistoryQuery(words(invocation.output().format()), from, to, until == null);
+        KeyHistoryQuery query =
+                new KeyHistoryQuery(arguments(invocation.output().format()), from, to, until == null);
         Path directory = workDirectory.choose(invocation);
         KeyHistorySources sources = KeyHistorySources.find(invocation, repository, keyFile);
-        KeyHistoryBuffer found = new KeyHistoryBuffer(limit);
-        boolean whole = KeyHistoryReader.run(invocation, sources, query, directory, found);
-        List<KeyHistoryItem> items = found.items();
-        invocation.print(report(query, found, items));
-        if (found.leftOut() > 0) {
-            invocation.say(
-                    found.leftOut() + " older changes are not shown; raise --limit, or set --until to an earlier time");
+        KeyHistoryBuffer buffer = new KeyHistoryBuffer(limit);
+        boolean complete = KeyHistoryReader.run(invocation, sources, query, directory, buffer);
+        List<KeyHistoryItem> items = buffer.items();
+        invocation.print(report(query, buffer, items));
+        if (buffer.omitted() > 0) {
+            invocation.info(buffer.omitted()
+                    + " older changes are not shown; raise --limit, or set --until to an earlier time");
         }
-        wayBack(invocation, items, sources).ifPresent(invocation::say);
-        return whole ? ExitCode.OK : ExitCode.PARTIAL;
+        undoHint(invocation, items, sources).ifPresent(invocation::info);
+        return complete ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private static Instant time(String option, String text, Instant now) {
@@ -158,22 +159,22 @@ final class KvHistoryCommand extends CtlCommand {
     }
 
     /** Keys travel as base64: whatever is in them, an option is not what they look like. */
-    private List<String> words(OutputFormat format) {
-        List<String> words = new ArrayList<>(List.of("--base64"));
+    private List<String> arguments(OutputFormat format) {
+        List<String> arguments = new ArrayList<>(List.of("--base64"));
         for (String key : keys) {
-            words.add("--key=" + Base64.getEncoder().encodeToString(KeyArgument.decode(key, base64)));
+            arguments.add("--key=" + Base64.getEncoder().encodeToString(KeyArgument.decode(key, base64)));
         }
         for (String prefix : prefixes) {
-            words.add("--prefix=" + Base64.getEncoder().encodeToString(prefix.getBytes(StandardCharsets.UTF_8)));
+            arguments.add("--prefix=" + Base64.getEncoder().encodeToString(prefix.getBytes(StandardCharsets.UTF_8)));
         }
         if (values) {
-            boolean program = format == OutputFormat.JSON || format == OutputFormat.YAML;
-            words.add("--values=" + (program ? Integer.MAX_VALUE : SHORT_VALUE_BYTES));
+            boolean structured = format == OutputFormat.JSON || format == OutputFormat.YAML;
+            arguments.add("--values=" + (structured ? Integer.MAX_VALUE : PREVIEW_BYTES));
         }
-        return words;
+        return arguments;
     }
 
-    private CommandReport report(KeyHistoryQuery query, KeyHistoryBuffer found, List<KeyHistoryItem> items) {
+    private CommandReport report(KeyHistoryQuery query, KeyHistoryBuffer buffer, List<KeyHistoryItem> items) {
         List<KeyEvent> changes = new ArrayList<>();
         List<Column> columns = new ArrayList<>(List.of(
                 Column.left("TIME"),
@@ -191,11 +192,11 @@ final class KvHistoryCommand extends CtlCommand {
                 changes.add(event);
                 table.row(cells(event));
             } else if (item instanceof Gap gap) {
-                table.remark(Cell.of(
-                        "gap: no history from " + toTheSecond(gap.from()) + " to " + toTheSecond(gap.to()),
+                table.spanningRow(Cell.of(
+                        "gap: no history from " + formatInstant(gap.from()) + " to " + formatInstant(gap.to()),
                         TextStyle.WARNING));
                 if (gap.reason() != null) {
-                    table.remark(Cell.of("  " + gap.reason(), TextStyle.WARNING));
+                    table.spanningRow(Cell.of("  " + gap.reason(), TextStyle.WARNING));
                 }
             }
         }
@@ -203,15 +204,15 @@ final class KvHistoryCommand extends CtlCommand {
                 query.since().toString(),
                 query.until().toString(),
                 changes,
-                found.gaps().stream().map(GapView::of).toList(),
-                found.leftOut());
+                buffer.gaps().stream().map(GapView::of).toList(),
+                buffer.omitted());
         CommandReport report = CommandReport.of("KeyHistory", history);
         if (!table.isEmpty()) {
             report.table(table);
         }
         if (changes.stream().allMatch(KeyEvent::isEarlier)) {
-            report.line("no change since " + toTheSecond(query.since())
-                    + (found.gaps().isEmpty() ? "" : " in the available history")
+            report.line("no change since " + formatInstant(query.since())
+                    + (buffer.gaps().isEmpty() ? "" : " in the available history")
                     + "; use --since to search further back");
         }
         changes.stream().map(KeyEvent::key).distinct().forEach(report::name);
@@ -224,43 +225,43 @@ final class KvHistoryCommand extends CtlCommand {
         cells.add(event.index());
         cells.add(event.revision());
         cells.add(event.change() + (event.cause() == null ? "" : " " + ExpiryFormat.ofCause(event.cause())));
-        cells.add(event.sizeBytes() == null ? null : HumanSize.of(event.sizeBytes()));
+        cells.add(event.sizeBytes() == null ? null : HumanSize.format(event.sizeBytes()));
         cells.add(event.isText() ? event.key() : "base64:" + event.key());
         if (values) {
-            cells.add(shortened(event));
+            cells.add(preview(event));
         }
         return cells.toArray();
     }
 
-    private static String shortened(KeyEvent event) {
+    private static String preview(KeyEvent event) {
         if (event.value() == null) {
             return null;
         }
         String text = (event.encoding().equals("utf8") ? "" : "base64:") + event.value();
-        int[] points = text.codePoints().limit(SHORT_VALUE).toArray();
-        String begin = new String(points, 0, points.length);
-        boolean whole = begin.length() == text.length() && event.sizeBytes() <= SHORT_VALUE_BYTES;
-        return whole ? text : begin + "…";
+        int[] points = text.codePoints().limit(PREVIEW_LENGTH).toArray();
+        String head = new String(points, 0, points.length);
+        boolean complete = head.length() == text.length() && event.sizeBytes() <= PREVIEW_BYTES;
+        return complete ? text : head + "…";
     }
 
-    private static String toTheSecond(Instant time) {
+    private static String formatInstant(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** How to bring back what the last change took away; empty if none did. A key that came to its end was not taken away. */
-    private Optional<String> wayBack(Invocation invocation, List<KeyHistoryItem> items, KeyHistorySources sources) {
-        boolean anyEnded = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
-        String lost = "the last change" + (anyEnded ? " by a client" : "");
+    private Optional<String> undoHint(Invocation invocation, List<KeyHistoryItem> items, KeyHistorySources sources) {
+        boolean anyExpired = items.stream().anyMatch(item -> item instanceof KeyEvent event && event.cause() != null);
+        String description = "the last change" + (anyExpired ? " by a client" : "");
         for (int i = items.size() - 1; i >= 0; i--) {
             if (items.get(i) instanceof KeyEvent event && event.replaced() && event.isText() && event.cause() == null) {
                 Instant before = event.time() == null
                         ? Instant.parse(event.notBefore())
                         : Instant.parse(event.time()).minusMillis(1);
                 return Optional.of(notCovered(before, sources)
-                        .map(reason -> "restore keys cannot undo " + lost + ": " + reason
+                        .map(reason -> "restore keys cannot undo " + description + ": " + reason
                                 + "\n  to rewrite the keys manually, get their full values with --values -o json")
-                        .orElseGet(
-                                () -> "to undo " + lost + ":\n  " + restoreLine(invocation, event, before, sources)));
+                        .orElseGet(() -> "to undo " + description + ":\n  "
+                                + restoreCommand(invocation, event, before, sources)));
             }
         }
         return Optional.empty();
@@ -277,32 +278,32 @@ final class KvHistoryCommand extends CtlCommand {
             BackupChains.of(sources.archives().get().present()).choose(new RestoreTarget.AtTime(time), "");
             return Optional.empty();
         } catch (PointNotCoveredException e) {
-            boolean soon = e.after().isEmpty()
+            boolean coveredByNextBackup = e.after().isEmpty()
                     && e.before().isPresent()
                     && sources.living().isPresent();
-            return soon ? Optional.empty() : Optional.of("no backup covers that time");
+            return coveredByNextBackup ? Optional.empty() : Optional.of("no backup covers that time");
         }
     }
 
     /** Means the same cluster and repository as this command. */
-    private String restoreLine(Invocation invocation, KeyEvent event, Instant before, KeyHistorySources sources) {
-        List<String> words = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
-        boolean likeAnOption = event.key().startsWith("-");
-        if (!likeAnOption) {
-            words.add(event.key());
+    private String restoreCommand(Invocation invocation, KeyEvent event, Instant before, KeyHistorySources sources) {
+        List<String> arguments = new ArrayList<>(List.of("raftkvctl", "restore", "keys"));
+        boolean startsWithDash = event.key().startsWith("-");
+        if (!startsWithDash) {
+            arguments.add(event.key());
         }
-        words.addAll(List.of("--to-time", before.toString()));
+        arguments.addAll(List.of("--to-time", before.toString()));
         if (event.change().equals("put")) {
-            words.add("--overwrite");
+            arguments.add("--overwrite");
         }
         if (repository.isGiven()) {
-            words.addAll(List.of(
+            arguments.addAll(List.of(
                     "--repo", sources.archives().orElseThrow().repository().location()));
         }
-        invocation.givenOptions().contextName().ifPresent(name -> words.addAll(List.of("--context", name)));
-        if (likeAnOption) {
-            words.addAll(List.of("--", event.key()));
+        invocation.globalOptions().contextName().ifPresent(name -> arguments.addAll(List.of("--context", name)));
+        if (startsWithDash) {
+            arguments.addAll(List.of("--", event.key()));
         }
-        return HostCommand.of(words.toArray(String[]::new)).line();
+        return HostCommand.of(arguments.toArray(String[]::new)).toShellLine();
     }
 }

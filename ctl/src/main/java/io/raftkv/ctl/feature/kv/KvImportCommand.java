@@ -98,7 +98,7 @@ final class KvImportCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         try (RecordSource source = source(invocation)) {
             if (source instanceof ValidatedImportFile checked) {
-                checked.losses().forEach(invocation::warn);
+                checked.warnings().forEach(invocation::warn);
             }
             if (change.dryRun()) {
                 source.skipped().forEach(reason -> invocation.warn("skipped " + reason));
@@ -108,33 +108,33 @@ final class KvImportCommand extends CtlCommand {
                         include == null ? name() + " has no keys" : "no file in " + name() + " matches " + include);
             }
             TtlKeySummary expiring =
-                    source instanceof ValidatedImportFile checked ? checked.timed() : TtlKeySummary.NONE;
-            TtlSupportCheck timed = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
+                    source instanceof ValidatedImportFile checked ? checked.ttlKeys() : TtlKeySummary.NONE;
+            TtlSupportCheck ttlCheck = new TtlSupportCheck(invocation::client, invocation.output(), expiring.first());
             List<String> consequences = new ArrayList<>();
             consequences.add("existing keys are " + (skipExisting ? "skipped" : "overwritten"));
             if (expiring.count() > 0) {
                 consequences.add(
                         ExpiryFormat.keys(expiring.count(), "gets", "get") + " a TTL, counted from the import");
             }
-            consequences.addAll(timed.consequences());
+            consequences.addAll(ttlCheck.consequences());
             Plan plan = new Plan(
                     "Import into " + invocation.context().name(),
                     List.of("write the contents of " + name() + contents(source)),
                     consequences);
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
                 checkSizes(invocation, source);
                 return ExitCode.OK;
             }
-            timed.begin();
+            ttlCheck.requireSupport();
             try (ProgressBar progress = invocation.output().progress("import", source.totalBytes());
-                    KeyImporter copy = new KeyImporter(invocation.client(), progress, skipExisting);
-                    InterruptHook ignored = InterruptHook.tell(
+                    KeyImporter importer = new KeyImporter(invocation.client(), progress, skipExisting);
+                    InterruptHook ignored = InterruptHook.withMessage(
                             invocation.output(),
-                            () -> "interrupted after " + copy.written()
+                            () -> "interrupted after " + importer.written()
                                     + " keys; to continue, repeat the command with --skip-existing")) {
-                ImportSummary summary = copy.run(source);
+                ImportSummary summary = importer.run(source);
                 progress.close();
-                return conclude(invocation, summary, copy.stopped());
+                return reportResult(invocation, summary, importer.fatalError());
             }
         }
     }
@@ -174,17 +174,17 @@ final class KvImportCommand extends CtlCommand {
         if (include != null || !prefix.isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "--prefix and --include need --dir");
         }
-        ImportFileOptions told =
-                new ImportFileOptions(Optional.ofNullable(from), TtlSupportCheck.option("--lease-ttl", leaseTtl));
+        ImportFileOptions fileOptions = new ImportFileOptions(
+                Optional.ofNullable(from), TtlSupportCheck.parseTtlOption("--lease-ttl", leaseTtl));
         if (file == null || file.equals("-")) {
             if (file == null && invocation.output().console().inTerminal()) {
                 throw new CtlException(
                         ExitCode.USAGE, "nothing to import", "specify a file, --dir DIR, or - for stdin");
             }
-            return ValidatedImportFile.keep(
-                    "stdin", invocation.output().console().in(), told);
+            return ValidatedImportFile.spool(
+                    "stdin", invocation.output().console().in(), fileOptions);
         }
-        return ValidatedImportFile.open(TildeExpander.of(file), told);
+        return ValidatedImportFile.open(TildeExpander.of(file), fileOptions);
     }
 
     private String name() {
@@ -197,10 +197,10 @@ final class KvImportCommand extends CtlCommand {
 
     private static String contents(RecordSource source) {
         return ": " + count(source) + (source instanceof DirectorySource ? " files, " : " keys, ")
-                + HumanSize.of(source.totalBytes());
+                + HumanSize.format(source.totalBytes());
     }
 
-    private static ExitCode conclude(Invocation invocation, ImportSummary summary, CtlException stopped) {
+    private static ExitCode reportResult(Invocation invocation, ImportSummary summary, CtlException fatalError) {
         summary.skipped().forEach(reason -> invocation.warn("skipped " + reason));
         summary.failed().stream()
                 .limit(FAILURES_SHOWN_MAX)
@@ -209,16 +209,16 @@ final class KvImportCommand extends CtlCommand {
         if (summary.failed().size() > FAILURES_SHOWN_MAX) {
             invocation.warn("and " + (summary.failed().size() - FAILURES_SHOWN_MAX) + " more");
         }
-        if (stopped != null && summary.written() == 0) {
-            throw stopped;
+        if (fatalError != null && summary.written() == 0) {
+            throw fatalError;
         }
         invocation.print(report(summary));
-        if (stopped != null) {
+        if (fatalError != null) {
             throw new CtlException(
                     ExitCode.PARTIAL,
-                    "the import stopped after " + summary.written() + " keys: " + stopped.getMessage(),
+                    "the import stopped after " + summary.written() + " keys: " + fatalError.getMessage(),
                     "repeat the command: it sets the same values again, or skips existing keys with --skip-existing",
-                    stopped);
+                    fatalError);
         }
         return summary.failed().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
@@ -232,8 +232,8 @@ final class KvImportCommand extends CtlCommand {
                         summary.failed().isEmpty()
                                 ? ""
                                 : ", " + summary.failed().size() + " failed",
-                        "  " + HumanSize.of(summary.bytes()),
-                        " in " + HumanDuration.of(Duration.ofMillis(summary.durationMs())),
+                        "  " + HumanSize.format(summary.bytes()),
+                        " in " + HumanDuration.format(Duration.ofMillis(summary.durationMs())),
                         "  " + Math.round(summary.written() / seconds) + " keys/s")
                 .name(String.valueOf(summary.written()));
     }

@@ -57,7 +57,7 @@ final class KvWatchCommand extends CtlCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "Command and arguments to run, after '--'. " + WatchHandler.REVISION
+            description = "Command and arguments to run, after '--'. " + WatchHandler.REVISION_VARIABLE
                     + " is set in its environment.")
     private List<String> command = List.of();
 
@@ -79,9 +79,9 @@ final class KvWatchCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         resolvePrefix(invocation);
         if (command.isEmpty()) {
-            show(invocation);
+            printChanges(invocation);
         } else {
-            react(invocation, program());
+            runOnChange(invocation, program());
         }
         return ExitCode.OK;
     }
@@ -89,10 +89,10 @@ final class KvWatchCommand extends CtlCommand {
     /** In {@code --prefix PREFIX -- COMMAND}, the parser assigns the program's name to the PREFIX argument. */
     private void resolvePrefix(Invocation invocation) {
         if (prefixOption != null && prefix != null) {
-            List<String> words =
+            List<String> arguments =
                     Stream.concat(Stream.of(prefix), command.stream()).toList();
-            if (ChildCommand.behindDelimiter(spec, words).isPresent()) {
-                command = words;
+            if (ChildCommand.afterDelimiter(spec, arguments).isPresent()) {
+                command = arguments;
                 prefix = null;
             }
         }
@@ -101,7 +101,7 @@ final class KvWatchCommand extends CtlCommand {
                         ExitCode.USAGE, "no prefix was given", "raftkvctl kv watch PREFIX, or '' for all keys"));
     }
 
-    private void show(Invocation invocation) throws IOException {
+    private void printChanges(Invocation invocation) throws IOException {
         OptionalLong start = after == null ? OptionalLong.empty() : OptionalLong.of(after);
         boolean values = invocation.output().format() != OutputFormat.NAME;
         try (ReconnectingWatch watch =
@@ -110,7 +110,7 @@ final class KvWatchCommand extends CtlCommand {
             announce(invocation);
             for (; ; bookmark = watch.next()) {
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
-                    invocation.output().printMore(report(bookmark));
+                    invocation.output().printStreamed(report(bookmark));
                 }
                 if (once && !bookmark.reset() && !bookmark.changes().isEmpty()) {
                     return;
@@ -125,17 +125,17 @@ final class KvWatchCommand extends CtlCommand {
         }
     }
 
-    private void react(Invocation invocation, List<String> program) throws IOException {
-        try (WatchHandler reaction = new WatchHandler(invocation, new ChildCommand(program, invocation));
+    private void runOnChange(Invocation invocation, List<String> program) throws IOException {
+        try (WatchHandler watchHandler = new WatchHandler(invocation, new ChildCommand(program, invocation));
                 ReconnectingWatch watch = new ReconnectingWatch(
                         invocation, new WatchStreamQuery(prefix, OptionalLong.empty(), false, false))) {
             long first = watch.nextAcrossGaps().revision();
             announce(invocation);
-            reaction.begin(first);
+            watchHandler.begin(first);
             while (true) {
                 WatchBookmark bookmark = watch.nextAcrossGaps();
                 if (bookmark.reset() || !bookmark.changes().isEmpty()) {
-                    reaction.ask(bookmark.revision());
+                    watchHandler.requestRun(bookmark.revision());
                 }
             }
         }
@@ -143,14 +143,14 @@ final class KvWatchCommand extends CtlCommand {
 
     /** From this line on, a script can be sure that no change escapes. */
     private void announce(Invocation invocation) {
-        invocation.say("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; press Ctrl-C to stop");
+        invocation.info("watching " + (prefix.isEmpty() ? "all keys" : prefix) + "; press Ctrl-C to stop");
     }
 
     private List<String> program() {
         if (after != null || initial || once) {
             throw new CtlException(ExitCode.USAGE, "--after, --initial and --once cannot be combined with a command");
         }
-        return ChildCommand.behindDelimiter(spec, command)
+        return ChildCommand.afterDelimiter(spec, command)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "kv watch accepts one prefix; a command must follow --",

@@ -37,28 +37,28 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
                     ExitCode.FAILURE, "no node is reachable", "raftkvctl status --context " + status.name());
         }
         boolean led = status.hasLeader();
-        List<SourceNode> nodes = led ? SourceNode.inOrder(status) : SourceNode.furthestFirst(status);
-        Duration patience = invocation.givenTimeout().orElse(SourceNode.SNAPSHOT_WITHIN);
+        List<SourceNode> nodes = led ? SourceNode.inPreferenceOrder(status) : SourceNode.mostUpToDateFirst(status);
+        Duration timeout = invocation.explicitTimeout().orElse(SourceNode.SNAPSHOT_TIMEOUT);
         Optional<LiveWalSource> best = Optional.empty();
-        Optional<CtlException> refusal = Optional.empty();
+        Optional<CtlException> lastFailure = Optional.empty();
         for (SourceNode node : nodes) {
             AgentClient agent = invocation.agentOf(node.node());
             try {
                 WalResponse wal = agent.withTimeout(invocation.timeout()).wal();
                 if (best.isEmpty() || wal.firstIndex() < best.get().log().firstIndex()) {
                     LiveWalRange log = new LiveWalRange(status.epoch(), wal.firstIndex(), wal.sizeBytes());
-                    best = Optional.of(new LiveWalSource(node.node().id(), agent.withTimeout(patience), log, led));
+                    best = Optional.of(new LiveWalSource(node.node().id(), agent.withTimeout(timeout), log, led));
                 }
             } catch (CtlException e) {
-                refusal = Optional.of(e);
+                lastFailure = Optional.of(e);
             }
         }
-        Optional<CtlException> why = refusal;
-        return best.orElseThrow(why::orElseThrow);
+        Optional<CtlException> cause = lastFailure;
+        return best.orElseThrow(cause::orElseThrow);
     }
 
     /** Why there may be more than it tells. */
-    Optional<CtlException> doubt() {
+    Optional<CtlException> stalenessWarning() {
         return led
                 ? Optional.empty()
                 : Optional.of(new CtlException(
@@ -70,17 +70,19 @@ record LiveWalSource(String id, AgentClient agent, LiveWalRange log, boolean led
      * Brings its log here.
      *
      * @param after the backup whose end it is to follow
-     * @param past without that: whether all is wanted that the node has, or only its state of now
+     * @param includeHistory without that: whether all is wanted that the node has, or only its state of now
      * @param file that does not exist
      */
-    void fetch(Optional<Continuation> after, boolean past, Path file, BackupProgress progress) throws IOException {
+    void fetch(Optional<Continuation> after, boolean includeHistory, Path file, BackupProgress progress)
+            throws IOException {
         BackupTransferOptions terms = new BackupTransferOptions(!led, 0);
-        try (BackupStream stream = past && after.isEmpty() ? agent.pastBackup(terms) : agent.backup(terms, after)) {
-            TemporaryRestoreDirectory.requireRoom(file.getParent(), 2 * stream.contentBytes());
+        try (BackupStream stream =
+                includeHistory && after.isEmpty() ? agent.backupFromOldest(terms) : agent.backup(terms, after)) {
+            TemporaryRestoreDirectory.requireDiskSpace(file.getParent(), 2 * stream.contentBytes());
             try (OutputStream target = Files.newOutputStream(file)) {
                 stream.copyTo(target, done -> progress.progress(done, Math.max(done, stream.contentBytes())));
             }
-            stream.requireArrived(FileDigest.sha256(new LocalDisk(), file));
+            stream.verifyChecksum(FileDigest.sha256(new LocalDisk(), file));
         }
     }
 }

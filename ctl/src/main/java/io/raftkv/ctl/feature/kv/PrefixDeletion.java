@@ -76,15 +76,15 @@ final class PrefixDeletion {
     long run() {
         String remedy = "repeat the command to delete the rest";
         try (ProgressBar progress = output.waiting("delete");
-                InterruptHook ignored =
-                        InterruptHook.tell(output, () -> "interrupted after " + tally() + "; " + remedy)) {
+                InterruptHook ignored = InterruptHook.withMessage(
+                        output, () -> "interrupted after " + progressText() + "; " + remedy)) {
             scan(keys -> {
                 List<Bytes> counted =
                         keys.stream().filter(key -> key.compareTo(last) <= 0).toList();
                 if (!counted.isEmpty()) {
                     delete(counted);
                 }
-                progress.note(tally());
+                progress.note(progressText());
                 return counted.size() == keys.size();
             });
             return deleted.get();
@@ -93,11 +93,14 @@ final class PrefixDeletion {
                 throw e;
             }
             throw new CtlException(
-                    ExitCode.PARTIAL, "the deletion stopped after " + tally() + ": " + e.getMessage(), remedy, e);
+                    ExitCode.PARTIAL,
+                    "the deletion stopped after " + progressText() + ": " + e.getMessage(),
+                    remedy,
+                    e);
         }
     }
 
-    private String tally() {
+    private String progressText() {
         return deleted.get() + " of " + count + " keys";
     }
 

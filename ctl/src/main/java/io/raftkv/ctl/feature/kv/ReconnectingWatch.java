@@ -23,45 +23,47 @@ import java.util.OptionalLong;
  */
 final class ReconnectingWatch implements Closeable {
     /** A new stream begins within seconds, or another node is better. */
-    private static final Duration BEGINNING_MAX = Duration.ofSeconds(5);
+    private static final Duration STREAM_START_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     /** A node that has just started knows little, while the others may still be electing a leader. */
-    private static final int ROUNDS_BEFORE_A_GAP = 2;
+    private static final int ROUNDS_BEFORE_GAP = 2;
 
     private final Invocation invocation;
     private final List<Endpoint> endpoints;
-    private final Deadline firstBookmark;
+    private final Deadline initialDeadline;
     private WatchStreamQuery query;
     private WatchStream stream;
     private int current;
-    private boolean begun;
+    private boolean established;
 
     ReconnectingWatch(Invocation invocation, WatchStreamQuery query) {
         this.invocation = invocation;
         this.endpoints = invocation.client().endpoints();
-        this.firstBookmark = Deadline.in(invocation.timeout());
+        this.initialDeadline = Deadline.in(invocation.timeout());
         this.query = query;
     }
 
     /** Waits for the next one, for as long as it takes. */
     WatchBookmark next() throws WatchGapException, IOException {
         for (int round = 0; ; round++) {
-            CtlException best = null;
+            CtlException bestError = null;
             for (int tried = 0; tried < endpoints.size(); tried++) {
                 try {
-                    return nextOfCurrent(round);
+                    return nextFromCurrentNode(round);
                 } catch (CtlException e) {
                     close();
                     if (NodeFailure.of(e) == NodeFailure.FINAL) {
                         throw e;
                     }
-                    invocation.output().detail(endpoints.get(current) + ": " + e.getMessage());
-                    best = best == null || NodeFailure.of(e).compareTo(NodeFailure.of(best)) > 0 ? e : best;
+                    invocation.output().verbose(endpoints.get(current) + ": " + e.getMessage());
+                    bestError = bestError == null || NodeFailure.of(e).compareTo(NodeFailure.of(bestError)) > 0
+                            ? e
+                            : bestError;
                     current = (current + 1) % endpoints.size();
                 }
             }
-            awaitNextRound(round, best);
+            awaitNextRound(round, bestError);
         }
     }
 
@@ -75,18 +77,18 @@ final class ReconnectingWatch implements Closeable {
         }
     }
 
-    private WatchBookmark nextOfCurrent(int round) {
+    private WatchBookmark nextFromCurrentNode(int round) {
         Endpoint endpoint = endpoints.get(current);
         try {
             if (stream == null) {
                 AgentClient agent = invocation.client().at(endpoint.toString());
-                stream = agent.withTimeout(BEGINNING_MAX).watch(query);
+                stream = agent.withTimeout(STREAM_START_TIMEOUT).watch(query);
             }
             WatchBookmark bookmark = stream.next();
-            if (round > 1 && begun) {
-                invocation.say("watch resumed on " + endpoint);
+            if (round > 1 && established) {
+                invocation.info("watch resumed on " + endpoint);
             }
-            begun = true;
+            established = true;
             query = query.from(OptionalLong.of(bookmark.revision()));
             return bookmark;
         } catch (SocketTimeoutException e) {
@@ -96,29 +98,29 @@ final class ReconnectingWatch implements Closeable {
         }
     }
 
-    /** @param best what tells most, of all that the nodes have said in this round */
-    private void awaitNextRound(int round, CtlException best) throws WatchGapException {
-        NodeFailure obstacle = NodeFailure.of(best);
-        if (obstacle == NodeFailure.GAP && (!begun || round >= ROUNDS_BEFORE_A_GAP)) {
+    /** @param bestError what tells most, of all that the nodes have said in this round */
+    private void awaitNextRound(int round, CtlException bestError) throws WatchGapException {
+        NodeFailure nodeFailure = NodeFailure.of(bestError);
+        if (nodeFailure == NodeFailure.GAP && (!established || round >= ROUNDS_BEFORE_GAP)) {
             throw new WatchGapException(query.after().orElseThrow());
         }
-        if (!begun && (obstacle != NodeFailure.PASSING || firstBookmark.isOver())) {
-            throw obstacle == NodeFailure.NO_ROUTE ? withoutWatches(best) : best;
+        if (!established && (nodeFailure != NodeFailure.PASSING || initialDeadline.isExpired())) {
+            throw nodeFailure == NodeFailure.NO_ROUTE ? watchesUnsupported(bestError) : bestError;
         }
         if (round == 1
-                && begun
-                && obstacle != NodeFailure.GAP) { // the first round includes the node that has just gone
-            invocation.warn("no node can serve the watch (" + best.getMessage() + "); retrying");
+                && established
+                && nodeFailure != NodeFailure.GAP) { // the first round includes the node that has just gone
+            invocation.warn("no node can serve the watch (" + bestError.getMessage() + "); retrying");
         }
-        Deadline.in(BETWEEN_ROUNDS).pause(BETWEEN_ROUNDS);
+        Deadline.in(RETRY_DELAY).pause(RETRY_DELAY);
     }
 
-    private static CtlException withoutWatches(CtlException answer) {
+    private static CtlException watchesUnsupported(CtlException cause) {
         return new CtlException(
-                answer.exitCode(),
+                cause.exitCode(),
                 "no reachable node supports watches: the nodes run version 1.1 or older, or have watch.history: 0",
                 "raftkvctl version; raftkvctl runbook show upgrade",
-                answer);
+                cause);
     }
 
     @Override

@@ -33,34 +33,34 @@ final class ValidatedImportFile implements RecordSource {
     private final ImportRecordReader records;
     private final long count;
     private final long totalBytes;
-    private final List<String> losses;
-    private final TtlKeySummary timed;
+    private final List<String> warnings;
+    private final TtlKeySummary ttlKeys;
 
     private ValidatedImportFile(
             FileChannel file,
             ImportRecordReader records,
             long count,
             long totalBytes,
-            List<String> losses,
-            TtlKeySummary timed) {
-        this.timed = timed;
+            List<String> warnings,
+            TtlKeySummary ttlKeys) {
+        this.ttlKeys = ttlKeys;
         this.file = file;
         this.records = records;
         this.count = count;
         this.totalBytes = totalBytes;
-        this.losses = losses;
+        this.warnings = warnings;
     }
 
     /** @throws CtlException naming the first line that cannot be imported */
-    static ValidatedImportFile open(Path path, ImportFileOptions told) throws IOException {
+    static ValidatedImportFile open(Path path, ImportFileOptions options) throws IOException {
         if (Files.isDirectory(path)) {
             throw new CtlException(ExitCode.USAGE, path + " is a directory", "--dir " + path);
         }
         if (Files.isRegularFile(path)) {
-            return check(path.toString(), FileChannel.open(path, StandardOpenOption.READ), told);
+            return validate(path.toString(), FileChannel.open(path, StandardOpenOption.READ), options);
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return keep(path.toString(), in, told);
+            return spool(path.toString(), in, options);
         }
     }
 
@@ -69,7 +69,7 @@ final class ValidatedImportFile implements RecordSource {
      *
      * @param name for messages
      */
-    static ValidatedImportFile keep(String name, InputStream in, ImportFileOptions told) throws IOException {
+    static ValidatedImportFile spool(String name, InputStream in, ImportFileOptions options) throws IOException {
         Path temporary = Files.createTempFile("raftkvctl-import", null);
         FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
@@ -79,26 +79,27 @@ final class ValidatedImportFile implements RecordSource {
             file.close();
             throw e;
         }
-        return check(name, file, told);
+        return validate(name, file, options);
     }
 
-    private static ValidatedImportFile check(String name, FileChannel file, ImportFileOptions told) throws IOException {
+    private static ValidatedImportFile validate(String name, FileChannel file, ImportFileOptions options)
+            throws IOException {
         try {
-            refuseEtcdSnapshot(name, file);
+            rejectEtcdSnapshot(name, file);
             long count = 0;
             long bytes = 0;
-            TtlKeySummary timed = TtlKeySummary.NONE;
+            TtlKeySummary ttlKeys = TtlKeySummary.NONE;
             DuplicateKeyDetector repeated = new DuplicateKeyDetector();
-            ImportRecordReader all = fromStart(name, file, told);
+            ImportRecordReader all = fromStart(name, file, options);
             for (TransferRecord next = all.next(); next != null; next = all.next()) {
                 count++;
                 bytes += next.value().length;
-                repeated.look(next);
-                timed = timed.with(next);
+                repeated.add(next);
+                ttlKeys = ttlKeys.with(next);
             }
-            List<String> losses = new ArrayList<>(all.losses());
-            losses.addAll(repeated.words());
-            return new ValidatedImportFile(file, fromStart(name, file, told), count, bytes, losses, timed);
+            List<String> warnings = new ArrayList<>(all.warnings());
+            warnings.addAll(repeated.describe());
+            return new ValidatedImportFile(file, fromStart(name, file, options), count, bytes, warnings, ttlKeys);
         } catch (TextEncodingException e) {
             file.close();
             throw new CtlException(ExitCode.USAGE, e.getMessage(), null, e);
@@ -108,7 +109,7 @@ final class ValidatedImportFile implements RecordSource {
         }
     }
 
-    private static void refuseEtcdSnapshot(String name, FileChannel file) throws IOException {
+    private static void rejectEtcdSnapshot(String name, FileChannel file) throws IOException {
         ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         if (file.read(magic, BBOLT_MAGIC_OFFSET) == Integer.BYTES && magic.getInt(0) == BBOLT_MAGIC) {
             throw new CtlException(
@@ -118,40 +119,40 @@ final class ValidatedImportFile implements RecordSource {
         }
     }
 
-    private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions told)
+    private static ImportRecordReader fromStart(String name, FileChannel file, ImportFileOptions options)
             throws IOException {
-        return ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), told);
+        return ImportRecordReader.of(name, Channels.newInputStream(file.position(0)), options);
     }
 
     /** Keys that a file has more than once: only one of the values stays. Looked for as long as the memory is worth it. */
     private static final class DuplicateKeyDetector {
         private static final long BYTES_MAX = 32L << 20;
-        private static final int EACH_BYTES = 100;
+        private static final int ENTRY_OVERHEAD_BYTES = 100;
         private static final int SHOWN_MAX = 5;
 
         private final Map<Bytes, String> origins = new HashMap<>();
-        private final List<String> found = new ArrayList<>();
+        private final List<String> messages = new ArrayList<>();
         private long bytes;
         private long count;
 
-        void look(TransferRecord record) {
+        void add(TransferRecord record) {
             if (bytes > BYTES_MAX) {
                 return;
             }
             String before = origins.put(Bytes.wrap(record.key()), record.origin());
             if (before == null) {
-                bytes += record.key().length + EACH_BYTES;
+                bytes += record.key().length + ENTRY_OVERHEAD_BYTES;
             } else if (++count <= SHOWN_MAX) {
-                found.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before + " and "
-                        + record.origin());
+                messages.add("duplicate key " + new String(record.key(), StandardCharsets.UTF_8) + ": " + before
+                        + " and " + record.origin());
             }
         }
 
-        List<String> words() {
+        List<String> describe() {
             if (count > SHOWN_MAX) {
-                found.add((count - SHOWN_MAX) + " more duplicate keys");
+                messages.add((count - SHOWN_MAX) + " more duplicate keys");
             }
-            return found;
+            return messages;
         }
     }
 
@@ -159,13 +160,13 @@ final class ValidatedImportFile implements RecordSource {
         return count;
     }
 
-    TtlKeySummary timed() {
-        return timed;
+    TtlKeySummary ttlKeys() {
+        return ttlKeys;
     }
 
     /** What is in the file but cannot be imported. */
-    List<String> losses() {
-        return losses;
+    List<String> warnings() {
+        return warnings;
     }
 
     @Override

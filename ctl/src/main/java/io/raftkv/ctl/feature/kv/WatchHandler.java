@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 
 /** The command of {@code kv watch}: one run at a time, on a thread of its own, so that a slow one does not hold up the watch. */
 final class WatchHandler implements AutoCloseable {
-    static final String REVISION = "RAFTKVCTL_REVISION";
+    static final String REVISION_VARIABLE = "RAFTKVCTL_REVISION";
 
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
     private final Invocation invocation;
     private final ChildCommand command;
     /** The latest revision that no run has begun with. */
-    private final BlockingQueue<Long> due = new LinkedBlockingQueue<>(1);
+    private final BlockingQueue<Long> pendingRevision = new LinkedBlockingQueue<>(1);
 
-    private final InterruptHook interruption;
+    private final InterruptHook interruptHook;
     private Thread thread;
     private Process running;
     private boolean stopped;
@@ -36,35 +36,36 @@ final class WatchHandler implements AutoCloseable {
     WatchHandler(Invocation invocation, ChildCommand command) {
         this.invocation = invocation;
         this.command = command;
-        this.interruption = InterruptHook.run(this::stop);
+        this.interruptHook = InterruptHook.run(this::stop);
     }
 
     /** @throws CtlException if there is no such program */
     void begin(long revision) {
         start(revision);
-        thread = DaemonThreads.start("reaction", () -> follow(revision));
+        thread = DaemonThreads.start("reaction", () -> runLoop(revision));
     }
 
     /** Only from the thread that has called {@link #begin}. */
-    void ask(long revision) {
-        due.clear();
-        due.add(revision);
+    void requestRun(long revision) {
+        pendingRevision.clear();
+        pendingRevision.add(revision);
     }
 
     /** A run that has failed is repeated: it may have met an outage, and the next change may be weeks away. */
-    private void follow(long first) {
+    private void runLoop(long first) {
         try {
             long revision = first;
-            Optional<String> problem = awaitEnd();
-            Duration pause = FIRST_PAUSE;
+            Optional<String> problem = awaitExit();
+            Duration backoff = INITIAL_BACKOFF;
             while (true) {
                 if (problem.isEmpty()) {
-                    pause = FIRST_PAUSE;
-                    revision = due.take();
+                    backoff = INITIAL_BACKOFF;
+                    revision = pendingRevision.take();
                 } else {
-                    warn(problem.get() + "; retrying in " + HumanDuration.of(pause));
-                    revision = Objects.requireNonNullElse(due.poll(pause.toMillis(), TimeUnit.MILLISECONDS), revision);
-                    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+                    warn(problem.get() + "; retrying in " + HumanDuration.format(backoff));
+                    revision = Objects.requireNonNullElse(
+                            pendingRevision.poll(backoff.toMillis(), TimeUnit.MILLISECONDS), revision);
+                    backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
                 }
                 problem = run(revision);
             }
@@ -77,7 +78,7 @@ final class WatchHandler implements AutoCloseable {
     private Optional<String> run(long revision) throws InterruptedException {
         try {
             start(revision);
-            return awaitEnd();
+            return awaitExit();
         } catch (CtlException e) { // the program may be in the middle of an update
             return Optional.of(e.getMessage());
         }
@@ -85,11 +86,11 @@ final class WatchHandler implements AutoCloseable {
 
     private synchronized void start(long revision) {
         if (!stopped) {
-            running = command.start(List.of(), Map.of(REVISION, Long.toString(revision)));
+            running = command.start(List.of(), Map.of(REVISION_VARIABLE, Long.toString(revision)));
         }
     }
 
-    private Optional<String> awaitEnd() throws InterruptedException {
+    private Optional<String> awaitExit() throws InterruptedException {
         int code = running.waitFor();
         return code == 0 ? Optional.empty() : Optional.of(command.name() + " exited with code " + code);
     }
@@ -112,7 +113,7 @@ final class WatchHandler implements AutoCloseable {
 
     @Override
     public void close() {
-        interruption.close();
+        interruptHook.close();
         stop();
         if (thread != null) {
             thread.interrupt();

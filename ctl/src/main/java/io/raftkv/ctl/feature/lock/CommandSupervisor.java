@@ -15,44 +15,55 @@ import java.util.concurrent.TimeUnit;
 
 /** One run of a command under a lock. It is over when no process of the command is left. */
 final class CommandSupervisor {
-    static final String KEY = "RAFTKV_LOCK_KEY";
-    static final String FENCE = "RAFTKV_LOCK_FENCE";
+    static final String KEY_VARIABLE = "RAFTKV_LOCK_KEY";
+    static final String FENCING_TOKEN_VARIABLE = "RAFTKV_LOCK_FENCE";
 
     private static final int KILLED = SignalInterceptor.STATUS_BASE + 9;
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     /** For what is left behind to end by itself, such as the {@code tee} that writes the command's log. */
-    private static final Duration BEFORE_TERMINATING = Duration.ofMillis(500);
+    private static final Duration TERMINATE_DELAY = Duration.ofMillis(500);
 
-    private static final Duration BEFORE_KILLING = Duration.ofSeconds(5);
-    private static final Duration BETWEEN_KILLS = Duration.ofSeconds(1);
+    private static final Duration KILL_DELAY = Duration.ofSeconds(5);
+    private static final Duration KILL_INTERVAL = Duration.ofSeconds(1);
 
     private final ChildCommand command;
     private final HeldLock lock;
-    private final SignalInterceptor signals;
+    private final SignalInterceptor signalInterceptor;
     private final Output output;
-    private final LockWatchdog guard;
+    private final LockWatchdog lockWatchdog;
     private final Process process;
-    private final ProcessTree family;
+    private final ProcessTree processTree;
     /** Why the command was told to end, if it was. */
-    private String stoppedBecause;
+    private String stopReason;
 
     private boolean killed;
-    private boolean signalled;
+    private boolean signaled;
 
     /** Starts it. */
     CommandSupervisor(
-            ChildCommand command, DetachedShell shell, HeldLock lock, SignalInterceptor signals, Output output)
+            ChildCommand command,
+            DetachedShell shell,
+            HeldLock lock,
+            SignalInterceptor signalInterceptor,
+            Output output)
             throws IOException {
         this.command = command;
         this.lock = lock;
-        this.signals = signals;
+        this.signalInterceptor = signalInterceptor;
         this.output = output;
         String mark = UUID.randomUUID().toString();
-        String marks = (System.getenv().getOrDefault(ProcessTree.MARKS, "") + " " + mark).strip();
-        this.guard = new LockWatchdog(shell, mark);
+        String marks = (System.getenv().getOrDefault(ProcessTree.MARKER_VARIABLE, "") + " " + mark).strip();
+        this.lockWatchdog = new LockWatchdog(shell, mark);
         this.process = command.start(
-                guard.gate(), Map.of(KEY, lock.key(), FENCE, Long.toString(lock.fence()), ProcessTree.MARKS, marks));
-        this.family = new ProcessTree(shell, process.pid(), mark);
+                lockWatchdog.gate(),
+                Map.of(
+                        KEY_VARIABLE,
+                        lock.key(),
+                        FENCING_TOKEN_VARIABLE,
+                        Long.toString(lock.fencingToken()),
+                        ProcessTree.MARKER_VARIABLE,
+                        marks));
+        this.processTree = new ProcessTree(shell, process.pid(), mark);
     }
 
     /**
@@ -62,22 +73,22 @@ final class CommandSupervisor {
      * @throws CtlException if it was stopped for the sake of the lock, whatever its status: it may not have done its work
      */
     int await() throws IOException, InterruptedException {
-        boolean nobodyLeft = false;
+        boolean allExited = false;
         Optional<String> stopped;
         try {
             do {
-                attend();
-            } while (!process.waitFor(BETWEEN_LOOKS.toMillis(), TimeUnit.MILLISECONDS));
-            stopped = Optional.ofNullable(stoppedBecause);
-            nobodyLeft = endTheRest();
+                checkLockAndSignals();
+            } while (!process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            stopped = Optional.ofNullable(stopReason);
+            allExited = stopRemainingProcesses();
         } finally {
-            guard.dismiss();
-            if (!nobodyLeft) {
+            lockWatchdog.shutdown();
+            if (!allExited) {
                 process.destroyForcibly();
                 lock.abandon();
             }
         }
-        if (stopped.isEmpty() && guard.hasStruck() && process.exitValue() == KILLED) {
+        if (stopped.isEmpty() && lockWatchdog.hasFired() && process.exitValue() == KILLED) {
             stopped = Optional.of("it was not renewed in time, because this process or its host was paused");
         }
         if (stopped.isPresent()) {
@@ -90,54 +101,56 @@ final class CommandSupervisor {
     }
 
     /** Does what the lock and the signals ask for at this moment. */
-    private void attend() throws IOException, InterruptedException {
-        Optional<String> loss = lock.loss();
-        Optional<String> reason = loss.or(lock::doubt);
+    private void checkLockAndSignals() throws IOException, InterruptedException {
+        Optional<String> loss = lock.lossReason();
+        Optional<String> reason = loss.or(lock::terminationReason);
         if (loss.isPresent() && !killed) {
             killed = true;
-            family.kill();
-        } else if (reason.isPresent() && stoppedBecause == null) {
-            family.terminate();
+            processTree.kill();
+        } else if (reason.isPresent() && stopReason == null) {
+            processTree.terminate();
         }
-        if (stoppedBecause == null) {
-            stoppedBecause = reason.orElse(null);
+        if (stopReason == null) {
+            stopReason = reason.orElse(null);
         }
         if (!killed) {
-            guard.allow(family, lock.safeUntilNanos());
+            lockWatchdog.allowUntil(processTree, lock.safeUntilNanos());
         }
-        for (Optional<String> signal = signals.next(); signal.isPresent(); signal = signals.next()) {
+        for (Optional<String> signal = signalInterceptor.next();
+                signal.isPresent();
+                signal = signalInterceptor.next()) {
             if (signal.get().equals(SignalInterceptor.SUSPEND)) {
                 output.warn("a command that holds a lock cannot be suspended; press Ctrl-C to stop it");
             } else {
-                signalled |= !signal.get().equals(SignalInterceptor.RESIZE);
-                family.pass(signal.get());
+                signaled |= !signal.get().equals(SignalInterceptor.RESIZE);
+                processTree.forwardSignal(signal.get());
             }
         }
     }
 
     /** What cannot be killed, because it is another user's or waits for a disk, keeps the lock. @return whether all has ended */
-    private boolean endTheRest() throws IOException, InterruptedException {
-        List<String> left = awaitNobody(BEFORE_TERMINATING);
-        if (left.isEmpty()) {
+    private boolean stopRemainingProcesses() throws IOException, InterruptedException {
+        List<String> remaining = awaitAllExited(TERMINATE_DELAY);
+        if (remaining.isEmpty()) {
             return true;
         }
-        if (stoppedBecause == null) {
-            output.remark(
-                    "stopping processes that " + command.name() + " left running: pid " + String.join(", ", left));
-            family.terminate();
+        if (stopReason == null) {
+            output.warnUnlessQuiet(
+                    "stopping processes that " + command.name() + " left running: pid " + String.join(", ", remaining));
+            processTree.terminate();
         }
-        left = awaitNobody(BEFORE_KILLING);
-        signalled = false;
-        for (boolean told = false; !left.isEmpty(); told = true) {
-            family.kill();
-            left = awaitNobody(BETWEEN_KILLS);
-            if (!left.isEmpty() && (killed || signalled)) {
-                output.warn(
-                        "pid " + String.join(", ", left) + " cannot be killed and is still running without the lock");
+        remaining = awaitAllExited(KILL_DELAY);
+        signaled = false;
+        for (boolean warned = false; !remaining.isEmpty(); warned = true) {
+            processTree.kill();
+            remaining = awaitAllExited(KILL_INTERVAL);
+            if (!remaining.isEmpty() && (killed || signaled)) {
+                output.warn("pid " + String.join(", ", remaining)
+                        + " cannot be killed and is still running without the lock");
                 return false;
             }
-            if (!left.isEmpty() && !told) {
-                output.warn("pid " + String.join(", ", left)
+            if (!remaining.isEmpty() && !warned) {
+                output.warn("pid " + String.join(", ", remaining)
                         + " cannot be killed; the lock is held until the process exits");
             }
         }
@@ -145,14 +158,14 @@ final class CommandSupervisor {
     }
 
     /** @return who is left after that time */
-    private List<String> awaitNobody(Duration time) throws IOException, InterruptedException {
+    private List<String> awaitAllExited(Duration time) throws IOException, InterruptedException {
         Deadline deadline = Deadline.in(time);
-        List<String> left = family.members();
-        while (!left.isEmpty() && !deadline.isOver()) {
-            deadline.pause(BETWEEN_LOOKS);
-            attend();
-            left = family.members();
+        List<String> remaining = processTree.members();
+        while (!remaining.isEmpty() && !deadline.isExpired()) {
+            deadline.pause(POLL_INTERVAL);
+            checkLockAndSignals();
+            remaining = processTree.members();
         }
-        return left;
+        return remaining;
     }
 }

@@ -24,33 +24,33 @@ record DetachedShell(Path setsid, Path sh, String path) {
     static DetachedShell find() {
         String path = ChildCommand.searchPath() + ":/usr/bin:/bin";
         if (!Files.isReadable(UPTIME)) {
-            throw lacking(UPTIME.toString(), "run the command on Linux, with all of /proc mounted");
+            throw missingDependency(UPTIME.toString(), "run the command on Linux, with all of /proc mounted");
         }
-        program("grep", path);
-        program("sleep", path);
-        return new DetachedShell(program("setsid", path), program("sh", path), path);
+        requireProgram("grep", path);
+        requireProgram("sleep", path);
+        return new DetachedShell(requireProgram("setsid", path), requireProgram("sh", path), path);
     }
 
-    private static Path program(String name, String path) {
+    private static Path requireProgram(String name, String path) {
         return ChildCommand.find(name, path)
-                .orElseThrow(() -> lacking(name, "install it in one of these directories: " + path));
+                .orElseThrow(() -> missingDependency(name, "install it in one of these directories: " + path));
     }
 
-    private static CtlException lacking(String what, String remedy) {
+    private static CtlException missingDependency(String dependency, String remedy) {
         return new CtlException(
-                ExitCode.FAILURE, what + " is required to stop the command before the lock expires", remedy);
+                ExitCode.FAILURE, dependency + " is required to stop the command before the lock expires", remedy);
     }
 
     /** No child of Java leads a group, so {@code setsid} does not fork: the pid of the process is that of its session. */
-    List<String> words(String script, String name, List<String> arguments) {
-        List<String> words = new ArrayList<>(List.of(setsid.toString(), sh.toString(), "-c", script, name));
-        words.addAll(arguments);
-        return words;
+    List<String> commandLine(String script, String name, List<String> arguments) {
+        List<String> commandLine = new ArrayList<>(List.of(setsid.toString(), sh.toString(), "-c", script, name));
+        commandLine.addAll(arguments);
+        return commandLine;
     }
 
     /** With nothing of the caller's environment, and one short line in {@code ps} that no {@code pkill -f raftkv} matches. */
     ProcessBuilder builder(String script, String name, String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(words("eval \"$SCRIPT\"", name, List.of(arguments)))
+        ProcessBuilder builder = new ProcessBuilder(commandLine("eval \"$SCRIPT\"", name, List.of(arguments)))
                 .directory(new File("/"))
                 .redirectError(Redirect.DISCARD);
         builder.environment().clear();

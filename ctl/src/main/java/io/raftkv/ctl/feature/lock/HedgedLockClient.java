@@ -25,21 +25,21 @@ import java.util.function.Function;
  */
 final class HedgedLockClient {
     /** Bounds the requests that are under way at one time, too. */
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(100);
+    private static final Duration ROUND_DELAY = Duration.ofMillis(100);
 
     private final List<LockClient> nodes;
-    private final Duration headStart;
-    private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("request"));
+    private final Duration hedgeDelay;
+    private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.factory("request"));
     private volatile int preferred;
 
-    /** @param headStart for how long a node is the only one that is asked */
-    HedgedLockClient(AgentClient client, Duration headStart) {
+    /** @param hedgeDelay for how long a node is the only one that is asked */
+    HedgedLockClient(AgentClient client, Duration hedgeDelay) {
         this.nodes = client.endpoints().stream()
-                .map(endpoint -> new LockClient(client, endpoint, ATTEMPT_MAX))
+                .map(endpoint -> new LockClient(client, endpoint, ATTEMPT_TIMEOUT))
                 .toList();
-        this.headStart = headStart;
+        this.hedgeDelay = hedgeDelay;
     }
 
     /** The one that answered last. */
@@ -48,39 +48,39 @@ final class HedgedLockClient {
     }
 
     /** @throws CtlException after {@code limit}; at once if a node refuses for good, or none is there that knows the call */
-    <T> T ask(Function<LockClient, T> call, Duration limit) throws InterruptedException {
+    <T> T execute(Function<LockClient, T> call, Duration limit) throws InterruptedException {
         Deadline deadline = Deadline.in(limit);
-        BlockingQueue<Attempt<T>> ended = new LinkedBlockingQueue<>();
-        Set<Integer> hopeless = new HashSet<>();
+        BlockingQueue<Attempt<T>> completed = new LinkedBlockingQueue<>();
+        Set<Integer> failedNodes = new HashSet<>();
         CtlException best = null;
         int first = preferred;
-        for (int asked = 1; !deadline.isOver(); asked++) {
-            int node = (first + asked - 1) % nodes.size();
-            threads.execute(() -> ended.add(attempt(node, call)));
-            Duration patience = Collections.min(List.of(headStart, deadline.left()));
-            Attempt<T> attempt = ended.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
-            for (; attempt != null; attempt = ended.poll()) {
+        for (int sent = 1; !deadline.isExpired(); sent++) {
+            int node = (first + sent - 1) % nodes.size();
+            threads.execute(() -> completed.add(attempt(node, call)));
+            Duration pollTimeout = Collections.min(List.of(hedgeDelay, deadline.remaining()));
+            Attempt<T> attempt = completed.poll(pollTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            for (; attempt != null; attempt = completed.poll()) {
                 if (attempt.problem() == null) {
                     preferred = attempt.node();
                     return attempt.answer();
                 }
-                NodeFailure obstacle = NodeFailure.ofRepeatable(attempt.problem());
-                if (obstacle == NodeFailure.FINAL) {
+                NodeFailure nodeFailure = NodeFailure.ofIdempotent(attempt.problem());
+                if (nodeFailure == NodeFailure.FINAL) {
                     preferred = (attempt.node() + 1) % nodes.size(); // for who tries again all the same
                     throw attempt.problem();
                 }
-                if (obstacle != NodeFailure.PASSING) {
-                    hopeless.add(attempt.node());
+                if (nodeFailure != NodeFailure.PASSING) {
+                    failedNodes.add(attempt.node());
                 }
-                best = best == null || obstacle.compareTo(NodeFailure.ofRepeatable(best)) >= 0
+                best = best == null || nodeFailure.compareTo(NodeFailure.ofIdempotent(best)) >= 0
                         ? attempt.problem()
                         : best;
             }
-            if (hopeless.size() == nodes.size()) {
+            if (failedNodes.size() == nodes.size()) {
                 break;
             }
-            if (asked % nodes.size() == 0) {
-                deadline.pause(BETWEEN_ROUNDS);
+            if (sent % nodes.size() == 0) {
+                deadline.pause(ROUND_DELAY);
             }
         }
         throw best == null

@@ -10,49 +10,49 @@ import java.util.concurrent.TimeUnit;
 /** A lock that was got, and whether it still holds. It looks at the key, too: a session outlives a key that somebody deletes. */
 final class HeldLock implements AutoCloseable {
     private final String key;
-    private final long fence;
+    private final long fencingToken;
     private final LockSession session;
     private final HedgedLockClient nodes;
-    private final LockTimeouts timing;
-    private final Thread looker;
-    private volatile String taken;
+    private final LockTimeouts lockTimeouts;
+    private final Thread poller;
+    private volatile String keyLossReason;
 
-    HeldLock(String key, long fence, LockSession session, HedgedLockClient nodes, LockTimeouts timing) {
+    HeldLock(String key, long fencingToken, LockSession session, HedgedLockClient nodes, LockTimeouts lockTimeouts) {
         this.key = key;
-        this.fence = fence;
+        this.fencingToken = fencingToken;
         this.session = session;
         this.nodes = nodes;
-        this.timing = timing;
-        this.looker = DaemonThreads.start("key", this::keepLooking);
+        this.lockTimeouts = lockTimeouts;
+        this.poller = DaemonThreads.start("key", this::pollKey);
     }
 
     String key() {
         return key;
     }
 
-    long fence() {
-        return fence;
+    long fencingToken() {
+        return fencingToken;
     }
 
     /** When nothing may run any more, on {@link System#nanoTime}. Each renewal moves it. */
     long safeUntilNanos() {
-        return session.confirmedNanos() + timing.killAfter().toNanos();
+        return session.confirmedNanos() + lockTimeouts.killAfter().toNanos();
     }
 
     /** Why the command should end; there is still time for it. */
-    Optional<String> doubt() {
-        return session.unconfirmed().compareTo(timing.terminateAfter()) < 0
+    Optional<String> terminationReason() {
+        return session.timeSinceRenewal().compareTo(lockTimeouts.terminateAfter()) < 0
                 ? Optional.empty()
-                : Optional.of("no renewal was confirmed for " + HumanDuration.of(session.unconfirmed()) + " ("
-                        + session.obstacle() + ")");
+                : Optional.of("no renewal was confirmed for " + HumanDuration.format(session.timeSinceRenewal()) + " ("
+                        + session.renewalError() + ")");
     }
 
     /** Why the command must end now. */
-    Optional<String> loss() {
+    Optional<String> lossReason() {
         if (safeUntilNanos() - System.nanoTime() <= 0) {
-            return doubt();
+            return terminationReason();
         }
-        return session.hasEnded() ? Optional.of("its session has ended") : Optional.ofNullable(taken);
+        return session.isExpired() ? Optional.of("its session has ended") : Optional.ofNullable(keyLossReason);
     }
 
     /** Something of the command may still run, so the lock is not given back before its time. */
@@ -60,25 +60,25 @@ final class HeldLock implements AutoCloseable {
         session.abandon();
     }
 
-    private void keepLooking() {
+    private void pollKey() {
         try {
-            while (taken == null) {
-                TimeUnit.NANOSECONDS.sleep(timing.betweenLooks().toNanos());
-                taken = look().orElse(null);
+            while (keyLossReason == null) {
+                TimeUnit.NANOSECONDS.sleep(lockTimeouts.pollInterval().toNanos());
+                keyLossReason = checkKey().orElse(null);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private Optional<String> look() throws InterruptedException {
+    private Optional<String> checkKey() throws InterruptedException {
         try {
-            Optional<LockEntry> entry = nodes.ask(node -> node.read(key), timing.renewAfter());
+            Optional<LockEntry> entry = nodes.execute(node -> node.read(key), lockTimeouts.renewAfter());
             if (entry.isEmpty()) {
                 return Optional.of("the key was deleted, or its session has ended");
             }
-            return entry.filter(found -> found.revision() != fence)
-                    .map(found -> "it is now held by " + HolderInfo.line(found.value()));
+            return entry.filter(current -> current.revision() != fencingToken)
+                    .map(current -> "it is now held by " + HolderInfo.summarize(current.value()));
         } catch (CtlException outage) { // what that means is up to the renewals
             return Optional.empty();
         }
@@ -86,6 +86,6 @@ final class HeldLock implements AutoCloseable {
 
     @Override
     public void close() {
-        looker.interrupt();
+        poller.interrupt();
     }
 }

@@ -22,12 +22,14 @@ record HolderInfo(String key, String who, String program, Optional<String> chose
     /** Leaves room for the rest in the name of a session. */
     private static final int USER_AND_HOST_MAX = 72;
 
-    private static final int SHOWN_MAX = 200;
+    private static final int MAX_DISPLAY_LENGTH = 200;
 
     static HolderInfo of(String key, OperatorIdentity operator, String program, Optional<String> chosenValue) {
         String user = operator.sudoUser() == null ? operator.user() : operator.sudoUser();
-        String place = shortened((user + "@" + operator.host()).replaceAll("[^\\x20-\\x7e]", "?"), USER_AND_HOST_MAX);
-        return new HolderInfo(key, place + " pid " + ProcessHandle.current().pid(), program, chosenValue);
+        String userAndHost =
+                truncate((user + "@" + operator.host()).replaceAll("[^\\x20-\\x7e]", "?"), USER_AND_HOST_MAX);
+        return new HolderInfo(
+                key, userAndHost + " pid " + ProcessHandle.current().pid(), program, chosenValue);
     }
 
     String value(Instant now) {
@@ -39,30 +41,30 @@ record HolderInfo(String key, String who, String program, Optional<String> chose
     }
 
     /** The time in a value that {@link #value} has made; empty for any other. */
-    static Optional<Instant> since(String value) {
+    static Optional<Instant> acquiredAt(String value) {
         Matcher parts = STAMPED.matcher(value);
         try {
             return parts.matches() ? Optional.of(Instant.parse(parts.group(2))) : Optional.empty();
-        } catch (DateTimeException notOurs) {
+        } catch (DateTimeException malformed) {
             return Optional.empty();
         }
     }
 
     /** A value for people. */
-    static String line(String value) {
-        return shortened(value, SHOWN_MAX).replaceAll("\\R", " ");
+    static String summarize(String value) {
+        return truncate(value, MAX_DISPLAY_LENGTH).replaceAll("\\R", " ");
     }
 
     /** The same, with its age if it tells one. The holder's clock may be ahead. */
-    static String words(String value, Instant now) {
-        String shown = line(value);
-        return since(value)
-                .filter(since -> !since.isAfter(now))
-                .map(since -> shown + " (" + HumanDuration.of(Duration.between(since, now)) + " ago)")
+    static String summarizeWithAge(String value, Instant now) {
+        String shown = summarize(value);
+        return acquiredAt(value)
+                .filter(acquiredAt -> !acquiredAt.isAfter(now))
+                .map(acquiredAt -> shown + " (" + HumanDuration.format(Duration.between(acquiredAt, now)) + " ago)")
                 .orElse(shown);
     }
 
-    private static String shortened(String text, int most) {
-        return text.length() <= most ? text : text.substring(0, most) + "...";
+    private static String truncate(String text, int maxLength) {
+        return text.length() <= maxLength ? text : text.substring(0, maxLength) + "...";
     }
 }

@@ -27,31 +27,32 @@ import java.util.concurrent.TimeUnit;
  */
 final class LockAcquisition {
     /** When the time is over: for a lock that is free at each look and taken at each try, or for sessions that end at once. */
-    private static final int LATE_TRIES_MAX = 3;
+    private static final int MAX_ATTEMPTS_AFTER_DEADLINE = 3;
     /** A value that has waited in line for longer is written again, with the time at which the lock was got. */
     private static final Duration STAMP_AGE_MAX = Duration.ofSeconds(2);
     /** For what the outcome does not depend on. */
-    private static final Duration BRIEFLY = Duration.ofSeconds(2);
+    private static final Duration BEST_EFFORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final HedgedLockClient nodes;
-    private final LockTimeouts timing;
-    private final HolderInfo claim;
+    private final LockTimeouts lockTimeouts;
+    private final HolderInfo holderInfo;
     private final Duration timeout;
     private final Output output;
     /** At which a request waits: one at most at each. */
-    private final Set<LockClient> lines = ConcurrentHashMap.newKeySet();
+    private final Set<LockClient> queuedAt = ConcurrentHashMap.newKeySet();
 
-    private final Semaphore served = new Semaphore(0);
+    private final Semaphore granted = new Semaphore(0);
     private LockSession session;
     private boolean restamped;
     private volatile boolean finished;
     private String announced = "";
 
     /** @param timeout for each step */
-    LockAcquisition(HedgedLockClient nodes, LockTimeouts timing, HolderInfo claim, Duration timeout, Output output) {
+    LockAcquisition(
+            HedgedLockClient nodes, LockTimeouts lockTimeouts, HolderInfo holderInfo, Duration timeout, Output output) {
         this.nodes = nodes;
-        this.timing = timing;
-        this.claim = claim;
+        this.lockTimeouts = lockTimeouts;
+        this.holderInfo = holderInfo;
         this.timeout = timeout;
         this.output = output;
     }
@@ -68,7 +69,7 @@ final class LockAcquisition {
             // The usual advice, to look what has happened, would mislead: whatever it was ends with the session.
             throw new CtlException(
                     ExitCode.TIMEOUT,
-                    "timed out acquiring " + claim.key() + "; the command was not run",
+                    "timed out acquiring " + holderInfo.key() + "; the command was not run",
                     "raftkvctl status",
                     e);
         } finally {
@@ -78,35 +79,35 @@ final class LockAcquisition {
 
     private HeldLock compete(Deadline deadline) throws LockConflictException, InterruptedException {
         boolean seemsFree = true;
-        for (int lateTries = 0; lateTries <= LATE_TRIES_MAX; lateTries += deadline.isOver() ? 1 : 0) {
+        for (int lateTries = 0; lateTries <= MAX_ATTEMPTS_AFTER_DEADLINE; lateTries += deadline.isExpired() ? 1 : 0) {
             try {
-                if (session.hasEnded()) {
+                if (session.isExpired()) {
                     session = open();
                     restamped = false;
                 }
-                OptionalLong fence = seemsFree ? create() : OptionalLong.empty();
-                if (fence.isEmpty()) {
-                    Optional<LockEntry> entry = nodes.ask(node -> node.read(claim.key()), timeout);
+                OptionalLong fencingToken = seemsFree ? create() : OptionalLong.empty();
+                if (fencingToken.isEmpty()) {
+                    Optional<LockEntry> entry = nodes.execute(node -> node.read(holderInfo.key()), timeout);
                     seemsFree = entry.isEmpty();
                     if (entry.isPresent()) {
-                        fence = takeOrAwait(entry.get(), deadline);
+                        fencingToken = takeOrAwait(entry.get(), deadline);
                     }
                 }
-                if (fence.isPresent()) {
-                    return held(fence.getAsLong());
+                if (fencingToken.isPresent()) {
+                    return held(fencingToken.getAsLong());
                 }
             } catch (CtlException problem) {
-                outlast(problem, deadline);
+                retryOrThrow(problem, deadline);
             }
         }
-        throw new LockConflictException(claim.key() + " is being handed off between other holders");
+        throw new LockConflictException(holderInfo.key() + " is being handed off between other holders");
     }
 
     private LockSession open() throws InterruptedException {
         try {
-            return LockSession.open(nodes, timing, claim.sessionName(Instant.now()), timeout);
+            return LockSession.open(nodes, lockTimeouts, holderInfo.sessionName(Instant.now()), timeout);
         } catch (CtlException e) {
-            if (NodeFailure.ofRepeatable(e) != NodeFailure.NO_ROUTE) {
+            if (NodeFailure.ofIdempotent(e) != NodeFailure.NO_ROUTE) {
                 throw e;
             }
             throw new CtlException(
@@ -119,62 +120,64 @@ final class LockAcquisition {
 
     private OptionalLong create() throws InterruptedException {
         String id = session.id();
-        return nodes.ask(node -> node.create(claim.key(), claim.value(Instant.now()), id, Duration.ZERO), timeout);
+        return nodes.execute(
+                node -> node.create(holderInfo.key(), holderInfo.value(Instant.now()), id, Duration.ZERO), timeout);
     }
 
     /** @return the fencing number; empty if the key must be read again */
     private OptionalLong takeOrAwait(LockEntry entry, Deadline deadline)
             throws LockConflictException, InterruptedException {
         if (entry.session().equals(Optional.of(session.id()))) {
-            return stamped(entry);
+            return refreshTimestamp(entry);
         }
-        if (deadline.isOver()) {
-            throw new LockConflictException(claim.key() + " is held by " + holder(entry));
+        if (deadline.isExpired()) {
+            throw new LockConflictException(holderInfo.key() + " is held by " + describeHolder(entry));
         }
-        announce("waiting for " + claim.key() + ", which is held by " + HolderInfo.line(entry.value()));
-        standInLine(deadline);
-        Duration pause = Collections.min(List.of(timing.betweenLooks(), deadline.left()));
-        if (served.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-            output.detail("a request that waited for " + claim.key() + " has succeeded");
+        announce("waiting for " + holderInfo.key() + ", which is held by " + HolderInfo.summarize(entry.value()));
+        enqueue(deadline);
+        Duration pause = Collections.min(List.of(lockTimeouts.pollInterval(), deadline.remaining()));
+        if (granted.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+            output.verbose("a request that waited for " + holderInfo.key() + " has succeeded");
         }
         return OptionalLong.empty();
     }
 
     /** After any answer the revision is another one, so a copy of this request that comes late changes nothing. */
-    private OptionalLong stamped(LockEntry own) throws InterruptedException {
+    private OptionalLong refreshTimestamp(LockEntry own) throws InterruptedException {
         Instant now = Instant.now();
-        boolean old = HolderInfo.since(own.value())
+        boolean old = HolderInfo.acquiredAt(own.value())
                 .filter(since -> since.plus(STAMP_AGE_MAX).isBefore(now))
                 .isPresent();
-        if (!old || restamped || claim.chosenValue().isPresent()) {
+        if (!old || restamped || holderInfo.chosenValue().isPresent()) {
             return OptionalLong.of(own.revision());
         }
         String id = session.id();
-        OptionalLong fence =
-                nodes.ask(node -> node.replace(claim.key(), claim.value(now), id, own.revision()), timeout);
+        OptionalLong fencingToken = nodes.execute(
+                node -> node.replace(holderInfo.key(), holderInfo.value(now), id, own.revision()), timeout);
         restamped = true;
-        return fence;
+        return fencingToken;
     }
 
-    private HeldLock held(long fence) throws InterruptedException {
-        if (session.unconfirmed().compareTo(timing.freshFor()) > 0) {
+    private HeldLock held(long fencingToken) throws InterruptedException {
+        if (session.timeSinceRenewal().compareTo(lockTimeouts.maxRenewalAgeAtStart()) > 0) {
             session.renew(timeout);
         }
-        output.detail("holding " + claim.key() + " with fencing token " + fence + ", in session " + session.id());
-        return new HeldLock(claim.key(), fence, session, nodes, timing);
+        output.verbose(
+                "holding " + holderInfo.key() + " with fencing token " + fencingToken + ", in session " + session.id());
+        return new HeldLock(holderInfo.key(), fencingToken, session, nodes, lockTimeouts);
     }
 
-    private void standInLine(Deadline deadline) {
+    private void enqueue(Deadline deadline) {
         LockClient node = nodes.preferred();
         String id = session.id();
-        if (lines.add(node)) {
+        if (queuedAt.add(node)) {
             DaemonThreads.start("line", () -> {
                 try {
-                    waitAt(node, id, deadline).ifPresent(revision -> served.release());
+                    waitAt(node, id, deadline).ifPresent(revision -> granted.release());
                 } catch (CtlException e) {
-                    output.detail("while queued for the lock: " + e.getMessage());
+                    output.verbose("while queued for the lock: " + e.getMessage());
                 } finally {
-                    lines.remove(node);
+                    queuedAt.remove(node);
                 }
             });
         }
@@ -183,25 +186,25 @@ final class LockAcquisition {
     /** Repeats a request that has timed out without a pause, so that the session keeps its place in the node's queue. */
     private OptionalLong waitAt(LockClient node, String id, Deadline deadline) {
         while (true) {
-            Duration wait = Collections.min(List.of(LockClient.WAIT_MAX, deadline.left()));
+            Duration wait = Collections.min(List.of(LockClient.WAIT_MAX, deadline.remaining()));
             Deadline earliestRepeat = Deadline.in(LockClient.WAIT_MAX.dividedBy(2));
-            OptionalLong fence = node.create(claim.key(), claim.value(Instant.now()), id, wait);
-            if (fence.isPresent() || finished || deadline.isOver() || !earliestRepeat.isOver()) {
-                return fence;
+            OptionalLong fencingToken = node.create(holderInfo.key(), holderInfo.value(Instant.now()), id, wait);
+            if (fencingToken.isPresent() || finished || deadline.isExpired() || !earliestRepeat.isExpired()) {
+                return fencingToken;
             }
         }
     }
 
-    private void outlast(CtlException problem, Deadline deadline) throws InterruptedException {
+    private void retryOrThrow(CtlException problem, Deadline deadline) throws InterruptedException {
         if (LockSession.isLost(problem)) {
-            session.noteEnd();
+            session.markExpired();
             return;
         }
-        if (deadline.isOver() || NodeFailure.ofRepeatable(problem) == NodeFailure.FINAL) {
+        if (deadline.isExpired() || NodeFailure.ofIdempotent(problem) == NodeFailure.FINAL) {
             throw problem;
         }
-        announce("still waiting for " + claim.key() + ": " + problem.getMessage());
-        TimeUnit.NANOSECONDS.sleep(timing.headStart().toNanos());
+        announce("still waiting for " + holderInfo.key() + ": " + problem.getMessage());
+        TimeUnit.NANOSECONDS.sleep(lockTimeouts.hedgeDelay().toNanos());
     }
 
     /** To a person only: cron mails every line. */
@@ -211,36 +214,38 @@ final class LockAcquisition {
         }
         announced = line;
         if (output.console().errTerminal()) {
-            output.say(line);
+            output.info(line);
         } else {
-            output.detail(line);
+            output.verbose(line);
         }
     }
 
     /** Where the value is the holder's own text, its session may tell who that is. */
-    private String holder(LockEntry entry) throws InterruptedException {
-        String words = HolderInfo.words(entry.value(), Instant.now());
-        if (HolderInfo.since(entry.value()).isPresent()) {
-            return words;
+    private String describeHolder(LockEntry entry) throws InterruptedException {
+        String description = HolderInfo.summarizeWithAge(entry.value(), Instant.now());
+        if (HolderInfo.acquiredAt(entry.value()).isPresent()) {
+            return description;
         }
         if (entry.session().isEmpty()) {
-            return "'" + words + "' (a key without a session)";
+            return "'" + description + "' (a key without a session)";
         }
         String id = entry.session().get();
         try {
-            return "'" + words + "' (session " + id + ": "
-                    + nodes.ask(node -> node.describe(id), BRIEFLY).name() + ")";
-        } catch (CtlException notForUs) {
-            return "'" + words + "' (session " + id + ")";
+            return "'" + description + "' (session " + id + ": "
+                    + nodes.execute(node -> node.describe(id), BEST_EFFORT_TIMEOUT)
+                            .name() + ")";
+        } catch (CtlException unavailable) {
+            return "'" + description + "' (session " + id + ")";
         }
     }
 
     /** Whatever came of {@link #acquire}: a request that still waits in line must not get the lock for nobody. */
     void release() throws InterruptedException {
         if (session != null) {
-            Duration left = Collections.max(List.of(BRIEFLY, timing.ttl().minus(session.unconfirmed())));
+            Duration left = Collections.max(
+                    List.of(BEST_EFFORT_TIMEOUT, lockTimeouts.ttl().minus(session.timeSinceRenewal())));
             session.close(Collections.min(List.of(timeout, left)))
-                    .ifPresent(problem -> output.remark("session " + session.id() + " of " + claim.key()
+                    .ifPresent(problem -> output.warnUnlessQuiet("session " + session.id() + " of " + holderInfo.key()
                             + " could not be closed (" + problem + "); it will expire automatically"));
         }
     }

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         })
 public final class LockCommand extends LeafCommand {
     private static final String PREFIX = "locks/";
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final int STATUS_MAX = 255;
 
     @Spec
@@ -59,7 +59,8 @@ public final class LockCommand extends LeafCommand {
             index = "1..*",
             paramLabel = "COMMAND",
             description = "Command and arguments to run, after '--'. Its environment contains the lock's key in "
-                    + CommandSupervisor.KEY + " and the fencing token in " + CommandSupervisor.FENCE + ".")
+                    + CommandSupervisor.KEY_VARIABLE + " and the fencing token in "
+                    + CommandSupervisor.FENCING_TOKEN_VARIABLE + ".")
     private List<String> words = List.of();
 
     @Option(
@@ -91,30 +92,31 @@ public final class LockCommand extends LeafCommand {
     @Override
     protected int exitStatus(Invocation invocation) throws IOException {
         ChildCommand command = new ChildCommand(program(), invocation);
-        LockTimeouts timing = timing();
-        Deadline patience = Deadline.in(patience());
-        checkTheRest();
+        LockTimeouts lockTimeouts = timing();
+        Deadline waitLimit = Deadline.in(waitLimit());
+        validateOptions();
         String program = command.program().getFileName().toString();
         DetachedShell shell = DetachedShell.find();
-        HolderInfo claim = HolderInfo.of(
+        HolderInfo holderInfo = HolderInfo.of(
                 PREFIX + name, OperatorIdentity.of(invocation.environment()), program, Optional.ofNullable(value));
-        HedgedLockClient nodes = new HedgedLockClient(invocation.client(), timing.headStart());
+        HedgedLockClient nodes = new HedgedLockClient(invocation.client(), lockTimeouts.hedgeDelay());
         Output output = invocation.output();
-        LockAcquisition acquisition = new LockAcquisition(nodes, timing, claim, invocation.timeout(), output);
-        try (SignalInterceptor signals = new SignalInterceptor()) {
-            try (HeldLock lock = acquisition.acquire(patience)) {
-                Optional<Integer> interrupted = signals.endOfWaiting();
+        LockAcquisition acquisition =
+                new LockAcquisition(nodes, lockTimeouts, holderInfo, invocation.timeout(), output);
+        try (SignalInterceptor signalInterceptor = new SignalInterceptor()) {
+            try (HeldLock lock = acquisition.acquire(waitLimit)) {
+                Optional<Integer> interrupted = signalInterceptor.stopInterrupting();
                 if (interrupted.isPresent()) {
                     return interrupted.get();
                 }
-                signals.handleTerminalSignals();
-                return new CommandSupervisor(command, shell, lock, signals, output).await();
+                signalInterceptor.handleTerminalSignals();
+                return new CommandSupervisor(command, shell, lock, signalInterceptor, output).await();
             } catch (LockConflictException conflict) {
-                return giveUp(conflict, output);
+                return handleConflict(conflict, output);
             } catch (InterruptedException signal) {
-                return signals.endOfWaiting().orElse(ExitCode.INTERRUPTED.value());
+                return signalInterceptor.stopInterrupting().orElse(ExitCode.INTERRUPTED.value());
             } finally {
-                signals.endOfWaiting();
+                signalInterceptor.stopInterrupting();
                 acquisition.release();
             }
         } catch (InterruptedException e) {
@@ -123,16 +125,16 @@ public final class LockCommand extends LeafCommand {
         }
     }
 
-    private int giveUp(LockConflictException conflict, Output output) {
+    private int handleConflict(LockConflictException conflict, Output output) {
         if (conflictStatus != 0) {
             throw new LockHeldException(conflict, conflictStatus);
         }
-        output.detail(conflict.getMessage());
+        output.verbose(conflict.getMessage());
         return 0;
     }
 
     private List<String> program() {
-        return ChildCommand.behindDelimiter(spec, words)
+        return ChildCommand.afterDelimiter(spec, words)
                 .orElseThrow(() -> new CtlException(
                         ExitCode.USAGE,
                         "lock requires one name, followed by -- and a command",
@@ -147,15 +149,15 @@ public final class LockCommand extends LeafCommand {
         return new LockTimeouts(time);
     }
 
-    private Duration patience() {
+    private Duration waitLimit() {
         if (wait == null) {
-            return noWait ? Duration.ZERO : FOR_EVER;
+            return noWait ? Duration.ZERO : FOREVER;
         }
         require(!noWait, "--wait cannot be combined with --no-wait");
-        return Collections.min(List.of(duration("--wait", wait), FOR_EVER));
+        return Collections.min(List.of(duration("--wait", wait), FOREVER));
     }
 
-    private void checkTheRest() {
+    private void validateOptions() {
         require(!name.isBlank(), "the lock name is empty");
         // It would look like the name that others use, and exclude none of them.
         require(

@@ -10,31 +10,31 @@ import java.util.concurrent.TimeUnit;
 
 /** A session that is renewed on a thread of its own. It lives at least its time to live from the sending of a confirmed renewal. */
 final class LockSession {
-    private static final String NO_ANSWER = "no agent responded";
+    private static final String NO_RESPONSE = "no agent responded";
 
     private final HedgedLockClient nodes;
-    private final LockTimeouts timing;
+    private final LockTimeouts lockTimeouts;
     private final String id;
-    private final Thread renewer = DaemonThreads.of("renewal", this::keepAlive);
+    private final Thread renewer = DaemonThreads.create("renewal", this::keepAlive);
     private long confirmedNanos;
     private boolean abandoned;
-    private volatile boolean ended;
-    private volatile String obstacle = NO_ANSWER;
+    private volatile boolean expired;
+    private volatile String renewalError = NO_RESPONSE;
 
-    private LockSession(HedgedLockClient nodes, LockTimeouts timing, String id, long sentNanos) {
+    private LockSession(HedgedLockClient nodes, LockTimeouts lockTimeouts, String id, long sentNanos) {
         this.nodes = nodes;
-        this.timing = timing;
+        this.lockTimeouts = lockTimeouts;
         this.id = id;
         this.confirmedNanos = sentNanos;
     }
 
     /** One whose answer was lost has no keys, and ends by itself. */
-    static LockSession open(HedgedLockClient nodes, LockTimeouts timing, String name, Duration limit)
+    static LockSession open(HedgedLockClient nodes, LockTimeouts lockTimeouts, String name, Duration limit)
             throws InterruptedException {
-        LockSession session = nodes.ask(
+        LockSession session = nodes.execute(
                 node -> {
                     long sent = System.nanoTime();
-                    return new LockSession(nodes, timing, node.open(timing.ttl(), name), sent);
+                    return new LockSession(nodes, lockTimeouts, node.open(lockTimeouts.ttl(), name), sent);
                 },
                 limit);
         session.renewer.start();
@@ -42,7 +42,7 @@ final class LockSession {
     }
 
     static boolean isLost(CtlException problem) {
-        return problem instanceof AgentException answer && answer.errorCode() == ErrorCode.SESSION_LOST;
+        return problem instanceof AgentException agentError && agentError.errorCode() == ErrorCode.SESSION_LOST;
     }
 
     String id() {
@@ -50,17 +50,17 @@ final class LockSession {
     }
 
     /** Whether the cluster has said so. */
-    boolean hasEnded() {
-        return ended;
+    boolean isExpired() {
+        return expired;
     }
 
     /** The cluster has said so to another request. */
-    void noteEnd() {
-        ended = true;
+    void markExpired() {
+        expired = true;
     }
 
     /** Since the last confirmed renewal was sent. */
-    synchronized Duration unconfirmed() {
+    synchronized Duration timeSinceRenewal() {
         return Duration.ofNanos(System.nanoTime() - confirmedNanos);
     }
 
@@ -70,18 +70,18 @@ final class LockSession {
     }
 
     /** Why renewals fail, if they do. */
-    String obstacle() {
-        return obstacle;
+    String renewalError() {
+        return renewalError;
     }
 
     void renew(Duration limit) throws InterruptedException {
-        confirm(nodes.ask(
+        confirm(nodes.execute(
                 node -> {
                     long sent = System.nanoTime();
                     try {
                         node.renew(id);
                     } catch (CtlException e) {
-                        noteObstacle(e);
+                        recordRenewalError(e);
                         throw e;
                     }
                     return sent;
@@ -90,14 +90,14 @@ final class LockSession {
     }
 
     /** What a node has answered tells more than that another one is down. */
-    private synchronized void noteObstacle(CtlException problem) {
-        if (problem instanceof AgentException || obstacle.equals(NO_ANSWER)) {
-            obstacle = problem.getMessage();
+    private synchronized void recordRenewalError(CtlException problem) {
+        if (problem instanceof AgentException || renewalError.equals(NO_RESPONSE)) {
+            renewalError = problem.getMessage();
         }
     }
 
     private synchronized void confirm(long sentNanos) {
-        obstacle = NO_ANSWER;
+        renewalError = NO_RESPONSE;
         if (sentNanos - confirmedNanos > 0) {
             confirmedNanos = sentNanos;
         }
@@ -105,19 +105,19 @@ final class LockSession {
 
     private void keepAlive() {
         try {
-            while (!ended) {
+            while (!expired) {
                 TimeUnit.NANOSECONDS.sleep(
-                        timing.renewAfter().minus(unconfirmed()).toNanos());
+                        lockTimeouts.renewAfter().minus(timeSinceRenewal()).toNanos());
                 try {
-                    renew(timing.ttl());
+                    renew(lockTimeouts.ttl());
                 } catch (CtlException e) {
                     if (isLost(e)) {
-                        noteEnd();
+                        markExpired();
                     }
-                    TimeUnit.NANOSECONDS.sleep(timing.headStart().toNanos());
+                    TimeUnit.NANOSECONDS.sleep(lockTimeouts.hedgeDelay().toNanos());
                 }
             }
-        } catch (InterruptedException over) {
+        } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
@@ -136,8 +136,8 @@ final class LockSession {
     Optional<String> close(Duration limit) throws InterruptedException {
         renewer.interrupt();
         try {
-            if (!ended && !abandoned) {
-                nodes.ask(node -> node.close(id), limit);
+            if (!expired && !abandoned) {
+                nodes.execute(node -> node.close(id), limit);
             }
             return Optional.empty();
         } catch (CtlException e) {

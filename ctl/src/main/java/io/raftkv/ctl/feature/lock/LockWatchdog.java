@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
  * is stopped. It is no member of the family, so what stops the command does not stop it.
  */
 final class LockWatchdog {
-    private static final int TIME_WAS_OVER = 3;
-    private static final Duration END_MAX = Duration.ofSeconds(5);
+    private static final int EXIT_DEADLINE_EXCEEDED = 3;
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
     private static final long NANOS_PER_HUNDREDTH = 10_000_000;
 
     /**
@@ -44,7 +44,7 @@ final class LockWatchdog {
                 if [ "$first" = tick ]; then look; else limit=$second; fi
             done
             exit 0
-            """.formatted(TIME_WAS_OVER);
+            """.formatted(EXIT_DEADLINE_EXCEEDED);
 
     /** Becomes the command when the guard has said on its stdout that it knows this process; never, if the guard ends before. */
     private static final String GATE = "(read -r go <\"/proc/$1/fd/1\") || exit 125; shift; exec \"$@\"";
@@ -52,7 +52,7 @@ final class LockWatchdog {
     private final DetachedShell shell;
     private final String mark;
     private Process process;
-    private long toldNanos;
+    private long sentDeadlineNanos;
 
     LockWatchdog(DetachedShell shell, String mark) throws IOException {
         this.shell = shell;
@@ -64,9 +64,9 @@ final class LockWatchdog {
         return shell.builder(SCRIPT, "lock-guard", mark).start();
     }
 
-    /** Returns a command line that executes its further arguments after the first call of {@link #allow}. */
+    /** Returns a command line that executes its further arguments after the first call of {@link #allowUntil}. */
     List<String> gate() {
-        return shell.words(GATE, "lock", List.of(Long.toString(process.pid())));
+        return shell.commandLine(GATE, "lock", List.of(Long.toString(process.pid())));
     }
 
     /**
@@ -74,59 +74,60 @@ final class LockWatchdog {
      *
      * @param untilNanos on {@link System#nanoTime}
      */
-    void allow(ProcessTree family, long untilNanos) throws IOException {
-        if (hasStruck()) {
+    void allowUntil(ProcessTree processTree, long untilNanos) throws IOException {
+        if (hasFired()) {
             return;
         }
-        if (!isAwake()) {
-            if (!hasStruckAtItsEnd()) {
+        if (!isRunning()) {
+            if (!killAndCheckFired()) {
                 process = start();
-                tell(family, untilNanos);
+                sendDeadline(processTree, untilNanos);
             }
-        } else if (untilNanos != toldNanos) {
-            tell(family, untilNanos);
+        } else if (untilNanos != sentDeadlineNanos) {
+            sendDeadline(processTree, untilNanos);
         }
     }
 
-    private boolean isAwake() throws IOException {
+    private boolean isRunning() throws IOException {
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
         return process.isAlive()
                 && identity.isPresent()
                 && identity.get().state().equals(Optional.of(LiveProcessState.RUNNING));
     }
 
-    private boolean hasStruckAtItsEnd() {
+    private boolean killAndCheckFired() {
         process.destroyForcibly().onExit().join();
-        return hasStruck();
+        return hasFired();
     }
 
-    private void tell(ProcessTree family, long untilNanos) throws IOException {
+    private void sendDeadline(ProcessTree processTree, long untilNanos) throws IOException {
         // In this order, a pause between the two clocks makes the time shorter.
         String uptime = Files.readString(DetachedShell.UPTIME);
         long left = Math.floorDiv(untilNanos - System.nanoTime(), NANOS_PER_HUNDREDTH);
         long limit = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", "")) + left;
         try {
-            process.getOutputStream().write((family.leader() + " " + limit + "\n").getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream()
+                    .write((processTree.leader() + " " + limit + "\n").getBytes(StandardCharsets.US_ASCII));
             process.getOutputStream().flush();
-            toldNanos = untilNanos;
-        } catch (IOException justEnded) {
-            toldNanos = 0; // the next call sees why
+            sentDeadlineNanos = untilNanos;
+        } catch (IOException justExited) {
+            sentDeadlineNanos = 0; // the next call sees why
         }
     }
 
     /** Whether it has killed the family, because the time was over. */
-    boolean hasStruck() {
-        return !process.isAlive() && process.exitValue() == TIME_WAS_OVER;
+    boolean hasFired() {
+        return !process.isAlive() && process.exitValue() == EXIT_DEADLINE_EXCEEDED;
     }
 
     /** It kills what is left of the family, and ends. */
-    void dismiss() throws InterruptedException {
+    void shutdown() throws InterruptedException {
         try {
             process.getOutputStream().close();
-        } catch (IOException endedBefore) {
+        } catch (IOException alreadyExited) {
             // with a line that it did not read
         }
-        if (!process.waitFor(END_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly();
         }
     }

@@ -14,7 +14,7 @@ import java.util.List;
  */
 record ProcessTree(DetachedShell shell, long leader, String mark) {
     /** The variable with the marks, one for each lock that a process runs under. */
-    static final String MARKS = "RAFTKV_LOCK_RUN";
+    static final String MARKER_VARIABLE = "RAFTKV_LOCK_RUN";
 
     /** Need {@code $leader} and {@code $mark}. A zombie is no member. Killing is repeated, because members may fork meanwhile. With -F, the grep of BusyBox would read no further than the first variable. */
     static final String FUNCTIONS = """
@@ -45,7 +45,7 @@ record ProcessTree(DetachedShell shell, long leader, String mark) {
     }
 
     /** To the command's process group, as a terminal does it. One that is stopped goes on, so that it can act on it. */
-    void pass(String signal) throws IOException, InterruptedException {
+    void forwardSignal(String signal) throws IOException, InterruptedException {
         run("kill -" + signal + " -$leader || kill -" + signal + " $leader; kill -CONT -$leader");
     }
 
@@ -58,17 +58,17 @@ record ProcessTree(DetachedShell shell, long leader, String mark) {
     }
 
     private List<String> run(String script) throws IOException, InterruptedException {
-        String whole = "trap '' INT TERM HUP; leader=$1 mark=$2\n" + FUNCTIONS + script + "; exit 0";
-        Process process =
-                shell.builder(whole, "lock-signal", Long.toString(leader), mark).start();
+        String fullScript = "trap '' INT TERM HUP; leader=$1 mark=$2\n" + FUNCTIONS + script + "; exit 0";
+        Process process = shell.builder(fullScript, "lock-signal", Long.toString(leader), mark)
+                .start();
         process.getOutputStream().close();
         try (InputStream out = process.getInputStream()) {
-            String words = new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip();
+            String pids = new String(out.readAllBytes(), StandardCharsets.US_ASCII).strip();
             if (process.waitFor() != 0) {
                 throw new IOException(
                         "cannot find the command's processes: sh exited with code " + process.exitValue());
             }
-            return words.isEmpty() ? List.of() : List.of(words.split(" "));
+            return pids.isEmpty() ? List.of() : List.of(pids.split(" "));
         }
     }
 }

@@ -19,12 +19,12 @@ final class SignalInterceptor implements AutoCloseable {
     /** With the number of a signal, the exit status of a process that it has ended. */
     static final int STATUS_BASE = 128;
 
-    private static final int KEPT_MAX = 16;
+    private static final int QUEUE_CAPACITY = 16;
 
-    private final Map<Signal, SignalHandler> before = new LinkedHashMap<>();
-    private final BlockingQueue<Signal> received = new LinkedBlockingQueue<>(KEPT_MAX);
+    private final Map<Signal, SignalHandler> previousHandlers = new LinkedHashMap<>();
+    private final BlockingQueue<Signal> received = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
     private final List<Integer> ignored = CallerState.ofThisProcess().ignoredSignals();
-    private Thread waiting = Thread.currentThread();
+    private Thread waitingThread = Thread.currentThread();
 
     SignalInterceptor() {
         List.of("INT", "TERM", "HUP", "USR1", "ALRM").forEach(this::handle);
@@ -38,7 +38,7 @@ final class SignalInterceptor implements AutoCloseable {
         try {
             Signal signal = new Signal(name);
             if (!ignored.contains(signal.getNumber())) {
-                before.put(signal, Signal.handle(signal, this::receive));
+                previousHandlers.put(signal, Signal.handle(signal, this::receive));
             }
         } catch (IllegalArgumentException e) {
             // kept by the virtual machine, which was told so with -Xrs
@@ -46,14 +46,14 @@ final class SignalInterceptor implements AutoCloseable {
     }
 
     private synchronized void receive(Signal signal) {
-        if (received.offer(signal) && waiting != null) {
-            waiting.interrupt();
+        if (received.offer(signal) && waitingThread != null) {
+            waitingThread.interrupt();
         }
     }
 
     /** From now on nothing is interrupted. @return the exit status for a signal that has come so far */
-    synchronized Optional<Integer> endOfWaiting() {
-        waiting = null;
+    synchronized Optional<Integer> stopInterrupting() {
+        waitingThread = null;
         Thread.interrupted();
         return Optional.ofNullable(received.peek()).map(signal -> STATUS_BASE + signal.getNumber());
     }
@@ -71,6 +71,6 @@ final class SignalInterceptor implements AutoCloseable {
 
     @Override
     public void close() {
-        before.forEach(Signal::handle);
+        previousHandlers.forEach(Signal::handle);
     }
 }

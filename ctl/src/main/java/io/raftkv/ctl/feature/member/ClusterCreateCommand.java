@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"raftkvctl cluster create kv1 kv2 kv3 --name prod --package raftkv-agent.deb --access secured"})
 final class ClusterCreateCommand extends CtlCommand {
-    private static final Duration COPY_MAX = Duration.ofMinutes(10);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
     private static final int RAFT_PORT = 7000;
     private static final int HTTP_PORT = 8080;
     /** As {@code storage.reserve} has it by default. */
@@ -97,39 +97,39 @@ final class ClusterCreateCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        boolean asked = invocation.canAsk() && !change.yes();
-        boolean closed = access == null ? asked : access.isSecured();
-        requireTlsNames(closed);
+        boolean interactive = invocation.canPrompt() && !change.yes();
+        boolean secured = access == null ? interactive : access.isSecured();
+        requireTlsNames(secured);
         AgentPackage agent = AgentPackage.of(file);
-        List<NodeEntry> nodes = nodes(closed);
+        List<NodeEntry> nodes = nodes(secured);
         OptionValues.parse(() -> ClusterLifecycleOperation.context(name, nodes));
-        Optional<Context> known = invocation.contextStore().writable().context(name);
-        if (known.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!closed)))
+        Optional<Context> existing = invocation.contextStore().writable().context(name);
+        if (existing.filter(each -> !each.nodes().equals(nodes) && !each.nodes().equals(nodes(!secured)))
                 .isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "context '" + name + "' already exists with different nodes",
                     "choose another --name, or raftkvctl context remove " + name);
         }
-        if (access == null && !closed) {
+        if (access == null && !secured) {
             invocation.warn("the cluster will be unsecured: any client that can reach port " + HTTP_PORT
                     + " can read and write. Add --access secured to enable TLS and authentication, or --access"
                     + " unsecured to suppress this warning");
         }
-        List<JoiningNode> arrivals = arrivals(invocation, nodes, agent, closed);
-        MemberChange wanted = new MemberChange(
+        List<JoiningNode> joiningNodes = joiningNodes(invocation, nodes, agent, secured);
+        MemberChange requested = new MemberChange(
                 name,
                 null,
-                arrivals,
+                joiningNodes,
                 List.of(),
-                remarks(invocation, nodes, closed),
-                closed ? new SecureBootstrapOptions(tlsNames) : null);
-        return new ClusterLifecycleOperation(invocation).carryOut(wanted, change);
+                planNotes(invocation, nodes, secured),
+                secured ? new SecureBootstrapOptions(tlsNames) : null);
+        return new ClusterLifecycleOperation(invocation).execute(requested, change);
     }
 
-    private void requireTlsNames(boolean closed) {
+    private void requireTlsNames(boolean secured) {
         for (String host : tlsNames) {
-            if (!closed) {
+            if (!secured) {
                 throw new CtlException(ExitCode.USAGE, "--tls-name requires a secured cluster", "add --access secured");
             }
             if (!CertificateNames.isHost(host)) {
@@ -162,9 +162,9 @@ final class ClusterCreateCommand extends CtlCommand {
 
     /** @param target for ssh: a name, {@code user@name} or {@code ssh://user@name:port} */
     private static String host(String target) {
-        String place = target.replaceFirst("^ssh://", "");
-        String host = place.substring(place.indexOf('@') + 1);
-        return place.equals(target) ? host : host.replaceFirst(":\\d+$", "");
+        String authority = target.replaceFirst("^ssh://", "");
+        String host = authority.substring(authority.indexOf('@') + 1);
+        return authority.equals(target) ? host : host.replaceFirst(":\\d+$", "");
     }
 
     /** The first part of each name, or as much of it as tells them apart; numbers get a name of their own. */
@@ -174,10 +174,10 @@ final class ClusterCreateCommand extends CtlCommand {
             List<String> ids = new ArrayList<>();
             for (String name : names) {
                 String[] labels = name.split("\\.");
-                boolean numbers = name.matches("[0-9.]+|.*:.*");
-                longest = numbers ? longest : Math.max(longest, labels.length);
+                boolean ipAddress = name.matches("[0-9.]+|.*:.*");
+                longest = ipAddress ? longest : Math.max(longest, labels.length);
                 ids.add(
-                        numbers
+                        ipAddress
                                 ? "node" + (ids.size() + 1)
                                 : String.join(".", List.of(labels).subList(0, Math.min(parts, labels.length))));
             }
@@ -189,62 +189,62 @@ final class ClusterCreateCommand extends CtlCommand {
                 ExitCode.USAGE, "a host is listed twice: " + String.join(" ", names), "list each host once");
     }
 
-    private List<String> remarks(Invocation invocation, List<NodeEntry> nodes, boolean closed) {
+    private List<String> planNotes(Invocation invocation, List<NodeEntry> nodes, boolean secured) {
         Quorum quorum = new Quorum(nodes.size());
-        List<String> remarks = new ArrayList<>();
-        remarks.add("voters " + quorum.voters() + ", tolerated failures " + quorum.tolerates()
-                + quorum.evenWarning().map(warning -> " (" + warning + ")").orElse(""));
-        if (!closed) {
-            remarks.add(
+        List<String> planNotes = new ArrayList<>();
+        planNotes.add("voters " + quorum.voters() + ", tolerated failures " + quorum.faultTolerance()
+                + quorum.evenCountWarning().map(warning -> " (" + warning + ")").orElse(""));
+        if (!secured) {
+            planNotes.add(
                     "the cluster is unsecured: any client that can reach port " + HTTP_PORT + " can read and write");
-            return remarks;
+            return planNotes;
         }
         ClusterCertificates certificates = invocation.certificates(name);
         for (NodeEntry node : nodes) {
-            if (certificates.hasForeign(node)) {
-                remarks.add(node.id() + ": " + certificates.nodeFile(node)
+            if (certificates.hasExternalCertificate(node)) {
+                planNotes.add(node.id() + ": " + certificates.nodeFile(node)
                         + " is from another CA and will be set aside; to use it, specify --access"
                         + " unsecured and then run raftkvctl access enable");
             }
         }
-        remarks.add("the cluster is secured: every client needs HTTPS, the CA certificate and a token"
+        planNotes.add("the cluster is secured: every client needs HTTPS, the CA certificate and a token"
                 + (access == null ? "; to allow unauthenticated clients: --access unsecured" : ""));
-        return remarks;
+        return planNotes;
     }
 
     /** The first one founds. */
-    private List<JoiningNode> arrivals(Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean closed)
-            throws IOException {
-        List<JoiningNode> arrivals = new ArrayList<>();
+    private List<JoiningNode> joiningNodes(
+            Invocation invocation, List<NodeEntry> nodes, AgentPackage agent, boolean secured) throws IOException {
+        List<JoiningNode> joiningNodes = new ArrayList<>();
         try (ProgressBar progress = invocation.output().waiting("checking the hosts")) {
             for (NodeEntry node : nodes) {
                 progress.note(node.id());
-                look(invocation, node, nodes);
+                checkHost(invocation, node, nodes);
             }
-            if (closed) {
-                JwtSecret.forAll(invocation.hosts(), nodes).requireReady();
+            if (secured) {
+                JwtSecret.distributionStep(invocation.hosts(), nodes).requireReady();
             }
             for (NodeEntry node : nodes) {
                 progress.note("copying " + agent.name() + " to " + node.id());
-                arrivals.add(arrival(invocation, node, nodes, agent, closed));
+                joiningNodes.add(prepareNode(invocation, node, nodes, agent, secured));
             }
         }
-        return arrivals;
+        return joiningNodes;
     }
 
-    private static void look(Invocation invocation, NodeEntry entry, List<NodeEntry> nodes) throws IOException {
+    private static void checkHost(Invocation invocation, NodeEntry entry, List<NodeEntry> nodes) throws IOException {
         Host host = invocation.hosts().host(entry);
         ManagedNode node = invocation.cluster().node(entry);
         HostPreflightChecks survey = new HostPreflightChecks(host);
         survey.requireAccess();
         survey.requireIdle(node.service());
-        HostPreflightChecks.requireWayFrom(
+        HostPreflightChecks.requireConnectivityFrom(
                 host,
                 nodes.stream()
                         .flatMap(other -> List.of(address(other, RAFT_PORT), address(other, HTTP_PORT)).stream())
                         .toList());
-        survey.requireSameTime(invocation.hosts().host(nodes.get(0)));
-        survey.requireRoom(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
+        survey.requireClockInSync(invocation.hosts().host(nodes.get(0)));
+        survey.requireDiskSpace(node.files().view().usableBytes(entry.dataDirectory()), 0, RESERVE_BYTES);
         if (MemberChangePlanner.hasData(node)) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -257,12 +257,12 @@ final class ClusterCreateCommand extends CtlCommand {
         return Endpoint.parse(node.http()).host() + ":" + port;
     }
 
-    private JoiningNode arrival(
-            Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean closed) {
-        AgentInstallation software = invocation.hosts().service(node).software();
-        String before = software.installed().orElse(null);
-        String mark = software.bring(agent, COPY_MAX);
-        boolean founds = node.equals(nodes.get(0));
+    private JoiningNode prepareNode(
+            Invocation invocation, NodeEntry node, List<NodeEntry> nodes, AgentPackage agent, boolean secured) {
+        AgentInstallation agentInstallation = invocation.hosts().service(node).software();
+        String installedVersion = agentInstallation.installed().orElse(null);
+        String mark = agentInstallation.stage(agent, COPY_TIMEOUT);
+        boolean bootstrap = node.equals(nodes.get(0));
         String others = String.join(
                 ",",
                 nodes.stream()
@@ -273,41 +273,41 @@ final class ClusterCreateCommand extends CtlCommand {
                 new ConfigEdit("raft.enabled", "true"),
                 new ConfigEdit("raft.node_id", node.id()),
                 new ConfigEdit("raft.advertise_addr", address(node, RAFT_PORT)),
-                new ConfigEdit("raft.bootstrap", Boolean.toString(founds))));
+                new ConfigEdit("raft.bootstrap", Boolean.toString(bootstrap))));
         if (!others.isEmpty()) {
             edits.add(new ConfigEdit("raft.join_addr", others));
         }
-        if (closed) {
-            if (founds) {
-                requireClosable(software, mark);
+        if (secured) {
+            if (bootstrap) {
+                requireSecuritySupport(agentInstallation, mark);
             }
             ClusterCertificates certificates = invocation.certificates(name);
-            edits.addAll(SecurityMode.OPEN.editsTo(
-                    SecurityMode.CLOSED,
+            edits.addAll(SecurityMode.UNSECURED.editsTo(
+                    SecurityMode.SECURED,
                     new NodeTlsSettings(
                             certificates.nodeFile(node), certificates.caFile(node), ClusterCertificates.PEER_NAME)));
         }
         return new JoiningNode(
                 MemberLocation.of(node),
                 address(node, RAFT_PORT),
-                founds ? null : UUID.randomUUID().toString(),
+                bootstrap ? null : UUID.randomUUID().toString(),
                 null,
                 false,
                 false,
                 false,
                 0,
-                new AgentInstallSpec(mark, agent.name(), before, null, null, edits));
+                new AgentInstallSpec(mark, agent.name(), installedVersion, null, null, edits));
     }
 
-    private static void requireClosable(AgentInstallation software, String mark) {
+    private static void requireSecuritySupport(AgentInstallation agentInstallation, String mark) {
         try {
-            InitialAccess.requireClosable(
-                    software.examine(mark).program(), "use a newer package or --access unsecured");
+            InitialAccess.requireSecurable(
+                    agentInstallation.inspect(mark).program(), "use a newer package or --access unsecured");
         } catch (CtlException e) {
             if (e instanceof HostException failed && failed.problem() == HostProblem.HOST_COMMAND_FAILED) {
                 return; // Java is missing, and comes with the package
             }
-            software.tidy();
+            agentInstallation.prune();
             throw e;
         }
     }

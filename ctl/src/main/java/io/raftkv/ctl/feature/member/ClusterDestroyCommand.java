@@ -36,7 +36,7 @@ final class ClusterDestroyCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         Context context = invocation.context();
-        List<LeavingNode> departures = new ArrayList<>();
+        List<LeavingNode> leavingNodes = new ArrayList<>();
         for (NodeEntry node : NodeArgument.all(context)) {
             if (invocation.hosts().isPlayground(node)) {
                 throw new CtlException(
@@ -44,20 +44,20 @@ final class ClusterDestroyCommand extends CtlCommand {
                         context.name() + " is a playground",
                         "raftkvctl playground stop --name " + context.name());
             }
-            ManagedNode there = invocation.cluster().node(node);
-            boolean runs = !there.service().status().isDown();
-            String aside = MemberChangePlanner.aside(there).orElse(null);
-            departures.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, runs, false));
+            ManagedNode target = invocation.cluster().node(node);
+            boolean running = !target.service().status().isDown();
+            String aside = MemberChangePlanner.setAsidePath(target).orElse(null);
+            leavingNodes.add(new LeavingNode(node.id(), MemberLocation.of(node), aside, running, false));
         }
-        MemberChange wanted = new MemberChange(
+        MemberChange requested = new MemberChange(
                 context.name(),
-                invocation.survey().take().clusterId(),
+                invocation.survey().collect().clusterId(),
                 List.of(),
-                departures,
+                leavingNodes,
                 List.of(
                         "NO CLIENT CAN READ OR WRITE afterward",
                         "all data is kept on the hosts, next to the data directories",
                         "the agent binaries, their configuration and context " + context.name() + " are kept"));
-        return new ClusterLifecycleOperation(invocation).carryOut(wanted, change);
+        return new ClusterLifecycleOperation(invocation).execute(requested, change);
     }
 }

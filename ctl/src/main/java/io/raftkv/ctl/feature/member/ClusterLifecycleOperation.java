@@ -39,48 +39,48 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
 
     @Override
     String title(MemberChange change) {
-        return creates(change)
-                ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.come())
+        return isCreation(change)
+                ? "Create the cluster " + change.cluster() + " of " + String.join(", ", change.joiningIds())
                 : "DESTROY the cluster " + change.cluster();
     }
 
-    private static boolean creates(MemberChange change) {
+    private static boolean isCreation(MemberChange change) {
         return change.departures().isEmpty();
     }
 
     @Override
     List<Step> steps(MemberChangeSteps members) {
-        if (!creates(members.change())) {
-            return members.ofDestruction();
+        if (!isCreation(members.change())) {
+            return members.destroySteps();
         }
         List<Step> steps = new ArrayList<>(List.of(contextStep(members.change())));
         if (members.change().closed() == null) {
-            steps.addAll(members.ofCreation(List.of()));
+            steps.addAll(members.createSteps(List.of()));
             return steps;
         }
-        SecureBootstrapSteps closed = new SecureBootstrapSteps(invocation, members.change(), members.operation());
-        steps.add(closed.authority());
-        steps.addAll(members.ofCreation(closed.credentials()));
-        steps.add(closed.login());
+        SecureBootstrapSteps secureSteps = new SecureBootstrapSteps(invocation, members.change(), members.operation());
+        steps.add(secureSteps.caStep());
+        steps.addAll(members.createSteps(secureSteps.credentialSteps()));
+        steps.add(secureSteps.loginStep());
         return steps;
     }
 
     @Override
     boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
-        return creates(change)
-                ? confirmation.permits(plan, null)
-                : confirmation.aloud().permits(plan, change.cluster());
+        return isCreation(change)
+                ? confirmation.confirm(plan, null)
+                : confirmation.showConsequences().confirm(plan, change.cluster());
     }
 
     @Override
     void prepare(MemberChange change) {
-        if (creates(change)) {
+        if (isCreation(change)) {
             ContextStep context = contextStep(change);
             if (change.closed() != null) {
                 invocation.certificates(change.cluster()).ensureAuthority(); // the context names its file
             }
-            if (change.closed() != null || !context.isProven()) { // the token of an earlier cluster is of no use
-                context.act(ProgressListener.NONE);
+            if (change.closed() != null || !context.isComplete()) { // the token of an earlier cluster is of no use
+                context.execute(ProgressListener.NONE);
             }
             invocation.requireContext(change.cluster());
         }
@@ -89,17 +89,17 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
     /** A cluster that does not exist yet gives none, and one that is being stopped gives it before. */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        return creates(Procedure.readParameters(parameters, MemberChange.class))
+        return isCreation(Procedure.readParameters(parameters, MemberChange.class))
                 ? LeasePolicy.NONE
                 : new LeasePolicy(step -> step == 1, true, false);
     }
 
     @Override
-    public void tidy(Operation ended) {
-        super.tidy(ended);
+    public void cleanUp(Operation ended) {
+        super.cleanUp(ended);
         MemberChange change = ended.parameters(MemberChange.class);
         if (change.closed() != null) {
-            new SecureBootstrapSteps(invocation, change, ended.id()).tidy();
+            new SecureBootstrapSteps(invocation, change, ended.id()).cleanUp();
         }
     }
 
@@ -108,10 +108,11 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         MemberChange change = done.parameters(MemberChange.class);
         long millis = Math.max(0, done.lastMillis() - done.begun().atMillis());
         CommandReport report = CommandReport.of(
-                "ClusterChanged", new ClusterChangeResult(change.cluster(), change.come(), change.gone(), millis));
-        String time = "  " + HumanDuration.of(Duration.ofMillis(millis));
-        if (creates(change)) {
-            report.line(change.cluster(), " is running with nodes " + String.join(", ", change.come()), time);
+                "ClusterChanged",
+                new ClusterChangeResult(change.cluster(), change.joiningIds(), change.leavingIds(), millis));
+        String time = "  " + HumanDuration.format(Duration.ofMillis(millis));
+        if (isCreation(change)) {
+            report.line(change.cluster(), " is running with nodes " + String.join(", ", change.joiningIds()), time);
             if (change.closed() != null) {
                 Path ca = invocation.certificates(change.cluster()).caFile();
                 report.line("  the cluster is secured: a client needs " + ca
@@ -120,17 +121,17 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
                                 + " in a safe place: it contains the CA's private key");
             }
             return report.line("  next: raftkvctl --context " + change.cluster() + " status")
-                    .names(change.come());
+                    .names(change.joiningIds());
         }
         report.line(change.cluster(), " is destroyed", time);
         change.departures().stream()
-                .filter(departure -> departure.aside() != null)
-                .forEach(departure -> report.line("  set aside  ", departure.id() + ":" + departure.aside()));
-        return report.names(change.gone());
+                .filter(leavingNode -> leavingNode.aside() != null)
+                .forEach(leavingNode -> report.line("  set aside  ", leavingNode.id() + ":" + leavingNode.aside()));
+        return report.names(change.leavingIds());
     }
 
     private ContextStep contextStep(MemberChange change) {
-        Context context = context(change.cluster(), change.places());
+        Context context = context(change.cluster(), change.joiningEntries());
         if (change.closed() != null) {
             Path ca = invocation.certificates(change.cluster()).caFile();
             context = context.withTls(new ClientTlsFiles(Optional.of(ca), Optional.empty(), Optional.empty()));
@@ -148,8 +149,8 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
      */
     record ContextStep(String name, Invocation invocation, Context context) implements Step {
         @Override
-        public boolean isProven() {
-            return stored().filter(known -> isSecure(known) == isSecure(context))
+        public boolean isComplete() {
+            return stored().filter(existing -> isSecure(existing) == isSecure(context))
                     .isPresent();
         }
 
@@ -163,12 +164,12 @@ public final class ClusterLifecycleOperation extends MemberChangeOperation {
         }
 
         @Override
-        public boolean isBegunEarly() {
+        public boolean hasPriorEffect() {
             return true;
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             Context written = new Context(
                     context.name(),
                     stored().filter(Context::isProtected).isPresent(),

@@ -29,7 +29,7 @@ class ClusterNodesCommand extends CtlCommand {
                 Column.right("LAG"),
                 Column.left("VERSION").wide(),
                 Column.right("MATCH").wide());
-        CommandReport report = CommandReport.of("NodeList", nodes).table(table.sparing("HTTP", "ADDRESS"));
+        CommandReport report = CommandReport.of("NodeList", nodes).table(table.withOptionalColumns("HTTP", "ADDRESS"));
         for (NodeView node : nodes.nodes()) {
             table.row(
                     node.id(),

@@ -28,10 +28,10 @@ final class HostNodeSetup implements NodeSetup {
     /** See {@code agent/docs/data-directory.md}. */
     private static final String JOINING = "joining";
 
-    private static final Pattern MARK = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
+    private static final Pattern HEADER = Pattern.compile("\\A# Written for \\S+ by raftkvctl, operation \\S+\n");
 
     /** Both know a file of this operation by its first line. */
-    private static final String KEEP = """
+    private static final String BACK_UP = """
             set -eu
             mark=$1; shift
             for file; do
@@ -41,7 +41,7 @@ final class HostNodeSetup implements NodeSetup {
             done
             """;
 
-    private static final String TAKE_BACK = """
+    private static final String ROLL_BACK = """
             set -eu
             mark=$1; shift
             for file; do
@@ -54,18 +54,18 @@ final class HostNodeSetup implements NodeSetup {
     private final Invocation invocation;
     private final NodeEntry entry;
     private final String instance;
-    private final AgentInstallSpec outfit;
+    private final AgentInstallSpec installation;
     private final Host host;
     private final RemoteFile configuration;
     private final RemoteFile joining;
     /** The first line of what this operation writes. */
     private final String mark;
 
-    HostNodeSetup(Invocation invocation, String operation, JoiningNode arrival) {
+    HostNodeSetup(Invocation invocation, String operation, JoiningNode joiningNode) {
         this.invocation = invocation;
-        this.entry = arrival.place().entry();
-        this.instance = arrival.instance();
-        this.outfit = arrival.outfit();
+        this.entry = joiningNode.place().entry();
+        this.instance = joiningNode.instance();
+        this.installation = joiningNode.outfit();
         this.host = invocation.hosts().host(entry);
         this.configuration = new RemoteFile(host, CONFIGURATION);
         this.joining =
@@ -76,98 +76,99 @@ final class HostNodeSetup implements NodeSetup {
     @Override
     public boolean isConfigured() {
         return configuration
-                .bytesIfAny()
+                .bytesIfExists()
                 .filter(saved -> new String(saved, StandardCharsets.UTF_8).startsWith(mark + "\n"))
                 .isPresent();
     }
 
     @Override
     public void configure() {
-        run(KEEP, "save the previous configuration");
+        run(BACK_UP, "save the previous configuration");
         String text;
-        if (outfit.source() == null) {
+        if (installation.source() == null) {
             RemoteFile packaged = new RemoteFile(host, PACKAGED);
-            text = packaged.decoded(packaged.bytesIfAny().orElse(new byte[0]));
+            text = packaged.decode(packaged.bytesIfExists().orElse(new byte[0]));
         } else {
-            Host source = invocation.hosts().host(NodeArgument.entry(invocation.context(), outfit.source()));
-            text = new RemoteFile(source, outfit.file()).text();
+            Host source = invocation.hosts().host(NodeArgument.entry(invocation.context(), installation.source()));
+            text = new RemoteFile(source, installation.file()).text();
             RemoteFile secrets = new RemoteFile(source, SECRETS);
-            secrets.bytesIfAny()
-                    .map(secrets::decoded)
+            secrets.bytesIfExists()
+                    .map(secrets::decode)
                     .ifPresent(saved -> new RemoteFile(host, SECRETS)
-                            .write(marked(NodeVariables.without(saved)), RemoteFilePermissions.OF_SETTINGS));
+                            .write(withHeader(NodeVariables.removeFrom(saved)), RemoteFilePermissions.CONFIG_FILE));
         }
-        text = marked(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, outfit.edits()));
-        if (outfit.source() != null) {
+        text = withHeader(ConfigEdit.apply(entry.id() + ": " + CONFIGURATION, text, installation.edits()));
+        if (installation.source() != null) {
             ConfigFile settings = ConfigFile.read(CONFIGURATION, text.getBytes(StandardCharsets.UTF_8));
             JoiningNodeCertificate.of(
                             invocation.certificates(),
-                            NodeArgument.entry(invocation.context(), outfit.source()),
+                            NodeArgument.entry(invocation.context(), installation.source()),
                             settings,
                             entry)
-                    .ifPresent(certificate -> certificate.put(settings, mark));
+                    .ifPresent(certificate -> certificate.install(settings, mark));
         }
-        List<String> problems = configuration.problemsWith(
+        List<String> problems = configuration.validate(
                 text,
-                RemoteFilePermissions.OF_SETTINGS,
+                RemoteFilePermissions.CONFIG_FILE,
                 invocation.hosts().service(entry).software());
         if (!problems.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     entry.id() + " would not start with "
-                            + (outfit.source() == null
+                            + (installation.source() == null
                                     ? "this configuration"
-                                    : "the configuration of " + outfit.source())
+                                    : "the configuration of " + installation.source())
                             + ": "
                             + problems.get(0),
                     "fix the problem on " + entry.id()
                             + ", then resume; if the agent cannot read a file: chgrp raftkv FILE && chmod g+r FILE");
         }
-        configuration.write(text, RemoteFilePermissions.OF_SETTINGS);
+        configuration.write(text, RemoteFilePermissions.CONFIG_FILE);
     }
 
     /** Its model may have come in the same way. */
-    private String marked(String text) {
-        return mark + "\n" + MARK.matcher(text).replaceFirst("");
+    private String withHeader(String text) {
+        return mark + "\n" + HEADER.matcher(text).replaceFirst("");
     }
 
     @Override
-    public void takeConfigurationBack() {
-        run(TAKE_BACK, "roll back the configuration");
+    public void rollBackConfiguration() {
+        run(ROLL_BACK, "roll back the configuration");
         host.require(host.privileged(
                 "sh",
                 "-c",
-                TAKE_BACK,
+                ROLL_BACK,
                 "roll back the certificate",
                 mark,
                 JoiningNodeCertificate.path(invocation.hosts(), entry)));
     }
 
-    /** @param what it does, for messages */
-    private void run(String script, String what) {
+    /** @param description it does, for messages */
+    private void run(String script, String description) {
         host.require(
-                outfit.source() == null // then no secret is replaced, and a copy of it would outlive its rotation
-                        ? host.privileged("sh", "-c", script, what, mark, CONFIGURATION)
-                        : host.privileged("sh", "-c", script, what, mark, CONFIGURATION, SECRETS));
+                installation.source() == null // then no secret is replaced, and a copy of it would outlive its rotation
+                        ? host.privileged("sh", "-c", script, description, mark, CONFIGURATION)
+                        : host.privileged("sh", "-c", script, description, mark, CONFIGURATION, SECRETS));
     }
 
     @Override
-    public boolean isMarked() {
-        return joining.bytesIfAny()
+    public boolean hasJoinMarker() {
+        return joining.bytesIfExists()
                 .filter(saved ->
                         new String(saved, StandardCharsets.US_ASCII).strip().equals(instance))
                 .isPresent();
     }
 
     @Override
-    public void mark() {
-        String owner =
-                new RemoteFile(host, entry.dataDirectory().toString()).rights().owner();
+    public void writeJoinMarker() {
+        String owner = new RemoteFile(host, entry.dataDirectory().toString())
+                .permissions()
+                .owner();
         joining.write(instance + "\n", new RemoteFilePermissions("640", owner));
     }
 
     @Override
-    public void unmark() {
+    public void deleteJoinMarker() {
         joining.delete();
     }
 
@@ -175,7 +176,7 @@ final class HostNodeSetup implements NodeSetup {
     static final class NodeVariables {
         private NodeVariables() {}
 
-        static String without(String text) {
+        static String removeFrom(String text) {
             List<String> names = ConfigFile.read("", new byte[0]).settings().stream()
                     .filter(EffectiveSetting::perNode)
                     .map(setting -> "RAFTKV_" + setting.key().replace(".", "__").toUpperCase(Locale.ROOT) + "=")

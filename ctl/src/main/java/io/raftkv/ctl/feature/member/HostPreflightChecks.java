@@ -27,14 +27,14 @@ import java.util.regex.Pattern;
 /** Finds out whether a machine can become a node, before anything is changed there. Each problem has its remedy. */
 final class HostPreflightChecks {
     /** Clocks that are set by the network differ by milliseconds. A restore to an instant goes by the leader's. */
-    private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(5);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
 
-    private static final Duration REACH_MAX = Duration.ofSeconds(30);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern TLS_FILE = Pattern.compile("(raft\\.)?tls\\.(certificate|key|ca)");
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /** A connection is only opened and closed again. What answers with a refusal is reachable, and nobody listens. */
-    private static final String REACH = """
+    private static final String PROBE_SCRIPT = """
             for target; do
                 host=${target%:*}
                 host=${host#[}
@@ -63,10 +63,10 @@ final class HostPreflightChecks {
         UNKNOWN("the host name cannot be resolved"),
         UNREACHABLE("the host is unreachable");
 
-        private final String words;
+        private final String description;
 
-        PortState(String words) {
-            this.words = words;
+        PortState(String description) {
+            this.description = description;
         }
     }
 
@@ -93,38 +93,38 @@ final class HostPreflightChecks {
     }
 
     /** @param addresses of members that answer */
-    void requireWayTo(List<String> addresses) {
-        reach(host, addresses).forEach((address, reached) -> {
-            if (reached != PortState.OPEN) {
-                throw noWay(host.node(), address, reached);
+    void requireConnectivityTo(List<String> addresses) {
+        probePorts(host, addresses).forEach((address, portState) -> {
+            if (portState != PortState.OPEN) {
+                throw connectivityError(host.node(), address, portState);
             }
         });
     }
 
     /** @param addresses of this machine, where nobody may listen yet */
-    static void requireWayFrom(Host member, List<String> addresses) {
-        reach(member, addresses).forEach((address, reached) -> {
-            if (reached != PortState.REFUSED) {
-                throw noWay(member.node(), address, reached);
+    static void requireConnectivityFrom(Host member, List<String> addresses) {
+        probePorts(member, addresses).forEach((address, portState) -> {
+            if (portState != PortState.REFUSED) {
+                throw connectivityError(member.node(), address, portState);
             }
         });
     }
 
-    private static CtlException noWay(String from, String address, PortState reached) {
+    private static CtlException connectivityError(String from, String address, PortState portState) {
         return new CtlException(
                 ExitCode.REFUSED,
-                "from " + from + " to " + address + ": " + reached.words,
-                reached == PortState.OPEN
+                "from " + from + " to " + address + ": " + portState.description,
+                portState == PortState.OPEN
                         ? "stop the process that uses the port, or choose another port"
                         : "members connect to each other's Raft and HTTP ports, in both directions: check names and firewalls");
     }
 
-    private static Map<String, PortState> reach(Host from, List<String> addresses) {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", REACH, "reach"));
+    private static Map<String, PortState> probePorts(Host from, List<String> addresses) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", PROBE_SCRIPT, "reach"));
         command.addAll(addresses);
         Map<String, PortState> reached = new LinkedHashMap<>();
         for (String line : from.require(
-                        HostCommand.of(command.toArray(String[]::new)).within(REACH_MAX))
+                        HostCommand.of(command.toArray(String[]::new)).withTimeout(PROBE_TIMEOUT))
                 .lines()) {
             int blank = line.lastIndexOf(' ');
             reached.put(line.substring(0, blank), PortState.valueOf(line.substring(blank + 1)));
@@ -133,12 +133,12 @@ final class HostPreflightChecks {
     }
 
     /** Against the clock of a member. */
-    void requireSameTime(Host member) {
+    void requireClockInSync(Host member) {
         long difference = host.clock().millis() - member.clock().millis();
-        if (Math.abs(difference) > CLOCK_DIFFERENCE_MAX.toMillis()) {
+        if (Math.abs(difference) > MAX_CLOCK_SKEW.toMillis()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    host.node() + ": its clock is " + HumanDuration.of(Duration.ofMillis(Math.abs(difference)))
+                    host.node() + ": its clock is " + HumanDuration.format(Duration.ofMillis(Math.abs(difference)))
                             + (difference > 0 ? " ahead of" : " behind") + " the clock on " + member.node(),
                     "enable NTP: timedatectl set-ntp true");
         }
@@ -148,12 +148,12 @@ final class HostPreflightChecks {
      * @param usable bytes
      * @param needed for the data, besides what an agent keeps free
      */
-    void requireRoom(long usable, long needed, long reserve) {
+    void requireDiskSpace(long usable, long needed, long reserve) {
         if (usable < needed + reserve) {
             throw new CtlException(
                     ExitCode.NO_ROOM,
-                    host.node() + ": the data directory has " + HumanSize.of(usable) + " free, but needs "
-                            + HumanSize.of(needed) + " for data and " + HumanSize.of(reserve)
+                    host.node() + ": the data directory has " + HumanSize.format(usable) + " free, but needs "
+                            + HumanSize.format(needed) + " for data and " + HumanSize.format(reserve)
                             + " for the disk reserve",
                     "free some disk space on the host, or use a larger disk");
         }
@@ -173,9 +173,9 @@ final class HostPreflightChecks {
             }
         }
         for (Map.Entry<String, String> each : files.entrySet()) {
-            boolean there =
+            boolean exists =
                     host.run(host.privileged("test", "-s", each.getValue())).isSuccess();
-            if (!there) {
+            if (!exists) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         host.node() + ": there is no " + each.getValue() + ", which " + member.node() + " uses as "
@@ -191,19 +191,19 @@ final class HostPreflightChecks {
             List<X509Certificate> chain =
                     CertificateChain.of(certificates(host, file)).certificates();
             CertificateNames names = CertificateNames.of(chain.get(0));
-            if (section.equals("tls.") && !names.include(name)) {
+            if (section.equals("tls.") && !names.matches(name)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         host.node() + ": the certificate in " + file + " is for " + names + ", not for " + name,
                         "install a certificate that has " + name + " as a subject alternative name");
             }
-            String authorities = files.get(section + "ca");
-            List<X509Certificate> trusted = authorities == null ? chain : certificates(member, authorities);
-            if (authorities != null && chain.stream().noneMatch(each -> PemFiles.isSigned(each, trusted))) {
+            String caFile = files.get(section + "ca");
+            List<X509Certificate> trusted = caFile == null ? chain : certificates(member, caFile);
+            if (caFile != null && chain.stream().noneMatch(each -> PemFiles.isSignedByAny(each, trusted))) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         host.node() + ": the certificate in " + file + " is not signed by any CA that " + member.node()
-                                + " trusts, in " + authorities,
+                                + " trusts, in " + caFile,
                         "install a certificate signed by the cluster's CA");
             }
         }

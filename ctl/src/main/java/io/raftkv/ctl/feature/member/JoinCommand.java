@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
 public class JoinCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Long enough for a machine that is booting. */
-    private static final Duration START_MAX = Duration.ofMinutes(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     @Parameters(index = "0", paramLabel = "ID", description = "Node ID, as set in 'raft.node_id'.")
     private String id;
@@ -79,37 +79,37 @@ public class JoinCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
         String address = NewHostOptions.raftAddress(host);
-        requireFit();
+        validateOptions();
         return DueCertificateRenewal.of(
                         invocation::contextStore, invocation.hosts(), invocation.output(), invocation.context())
                 .renewAfter(() -> join(invocation, address), change.dryRun());
     }
 
     private ExitCode join(Invocation invocation, String address) throws IOException {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         if (install) {
             return install(invocation, status, address);
         }
-        if (!new Confirmation(invocation, change).permits(plan(invocation, status, address))) {
+        if (!new Confirmation(invocation, change).confirm(plan(invocation, status, address))) {
             return ExitCode.OK;
         }
         String url = http == null ? null : Endpoint.parse(http).toString();
         JoinRequest request =
                 new JoinRequest(id, address, url, null, null, null, null, nonvoter ? Boolean.TRUE : null, null);
-        JoinResponse answer = invocation.changeMembers("join " + id, leader -> leader.join(request));
-        if (answer.warning() != null) {
-            invocation.warn(answer.warning());
+        JoinResponse response = invocation.changeMembers("join " + id, leader -> leader.join(request));
+        if (response.warning() != null) {
+            invocation.warn(response.warning());
         }
         // Without the lease: the cluster continues by itself, which can take hours with large data.
-        String suffrage = noWait ? answer.suffrage() : awaitCaughtUp(invocation);
-        invocation.print(
-                CommandReport.of("NodeJoined", new JoinResult(id, suffrage, answer.alreadyMember(), answer.clusterId()))
-                        .line(id, answer.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
-                        .name(id));
+        String suffrage = noWait ? response.suffrage() : awaitCaughtUp(invocation);
+        invocation.print(CommandReport.of(
+                        "NodeJoined", new JoinResult(id, suffrage, response.alreadyMember(), response.clusterId()))
+                .line(id, response.alreadyMember() ? " was already a member, " : " joined, ", suffrage)
+                .name(id));
         return ExitCode.OK;
     }
 
-    private void requireFit() {
+    private void validateOptions() {
         if (!install && machine.isGiven()) {
             throw new CtlException(ExitCode.USAGE, "--package and --ssh require --install", "add --install");
         }
@@ -122,33 +122,34 @@ public class JoinCommand extends CtlCommand {
     }
 
     private ExitCode install(Invocation invocation, ClusterStatus status, String address) throws IOException {
-        JoiningNode arrival = new MemberChangePlanner(invocation, status)
-                .newcomer(machine.entry(id, address, http), address, nonvoter, machine.agent());
+        JoiningNode joiningNode = new MemberChangePlanner(invocation, status)
+                .planJoin(machine.entry(id, address, http), address, nonvoter, machine.agentPackage());
         List<String> remarks = new ArrayList<>();
-        remarks.add(votersAfterwards(status));
-        if (arrival.aside() != null) {
-            remarks.add("the node's existing data is kept in " + arrival.aside());
+        remarks.add(describeResultingVoters(status));
+        if (joiningNode.aside() != null) {
+            remarks.add("the node's existing data is kept in " + joiningNode.aside());
         }
-        MemberChange wanted = new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
-        return new MemberChangeOperation(invocation).carryOut(wanted, change);
+        MemberChange requested =
+                new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
+        return new MemberChangeOperation(invocation).execute(requested, change);
     }
 
-    private String votersAfterwards(ClusterStatus status) {
+    private String describeResultingVoters(ClusterStatus status) {
         return nonvoter
                 ? "the node stays a nonvoter: the cluster tolerates as many failures as before"
-                : MemberChangePlanner.votersWith(status, 1);
+                : MemberChangePlanner.describeQuorumChange(status, 1);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, String address) {
         List<String> steps =
                 new ArrayList<>(List.of("add " + id + " (" + address + ") as a nonvoter", "wait for it to catch up"));
         List<String> consequences = new ArrayList<>();
-        Optional<NodeStatus> known = status.node(id).filter(NodeStatus::isVoter);
+        Optional<NodeStatus> existingVoter = status.node(id).filter(NodeStatus::isVoter);
         if (nonvoter) {
-            consequences.add(votersAfterwards(status));
-        } else if (known.isEmpty()) {
+            consequences.add(describeResultingVoters(status));
+        } else if (existingVoter.isEmpty()) {
             steps.add("promote it to voter");
-            consequences.add(votersAfterwards(status));
+            consequences.add(describeResultingVoters(status));
         }
         return new Plan("Join " + id + " to " + invocation.context().name(), steps, consequences);
     }
@@ -156,20 +157,20 @@ public class JoinCommand extends CtlCommand {
     /** The leader carries the promotion out by itself; this only watches. */
     private String awaitCaughtUp(Invocation invocation) {
         Cluster cluster = invocation.cluster();
-        Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
+        Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
         try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to catch up");
-                InterruptHook ignored = InterruptHook.tell(
+                InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted: " + id + " was added, and joins automatically once it is running")) {
             awaitStart(invocation, cluster);
-            cluster.patience()
-                    .until(
+            cluster.timeouts()
+                    .awaitCondition(
                             timeout,
-                            () -> missing(cluster.status()),
+                            () -> unmetCondition(cluster.status()),
                             progress::note,
-                            words -> new CtlException(
+                            description -> new CtlException(
                                     ExitCode.TIMEOUT,
-                                    id + " joined, but did not catch up within " + HumanDuration.of(timeout),
+                                    id + " joined, but did not catch up within " + HumanDuration.format(timeout),
                                     "the node continues to catch up; to wait for it: raftkvctl wait"
                                             + " --for=caught-up"));
             return cluster.status().require(id).suffrage();
@@ -177,42 +178,42 @@ public class JoinCommand extends CtlCommand {
     }
 
     private void awaitStart(Invocation invocation, Cluster cluster) {
-        Duration timeout = invocation.givenTimeout().orElse(START_MAX);
-        if (!runs(cluster.status())) {
+        Duration timeout = invocation.explicitTimeout().orElse(START_TIMEOUT);
+        if (!isRunning(cluster.status())) {
             invocation.warn(id + " was added but is unreachable; if it is not running yet, start it now so that it"
                     + " can join");
         }
-        cluster.patience()
-                .answer(
+        cluster.timeouts()
+                .poll(
                         timeout,
-                        () -> Optional.of(cluster.status()).filter(this::runs),
+                        () -> Optional.of(cluster.status()).filter(this::isRunning),
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
-                                id + " was added but did not respond within " + HumanDuration.of(timeout),
+                                id + " was added but did not respond within " + HumanDuration.format(timeout),
                                 "if the node is not running, start it and it joins automatically. To"
                                         + " add a node before starting it, use --no-wait"));
     }
 
-    private boolean runs(ClusterStatus status) {
+    private boolean isRunning(ClusterStatus status) {
         return status.node(id)
                 .filter(node -> node.isUp() || node.answersLeader())
                 .isPresent();
     }
 
     /** As long as the leader says that it is on its way, it gets on. */
-    private Optional<UnmetCondition> missing(ClusterStatus status) {
+    private Optional<UnmetCondition> unmetCondition(ClusterStatus status) {
         NodeStatus node = status.node(id).orElse(null);
-        if (node != null && isThere(node)) {
+        if (node != null && hasJoined(node)) {
             return Optional.empty();
         }
-        boolean getsOn = node != null && status.hasLeader() && node.isChanging();
-        String words =
+        boolean progressing = node != null && status.hasLeader() && node.isChanging();
+        String description =
                 node == null ? "not listed yet" : node.state() + (node.lag() == null ? "" : ", lag " + node.lag());
-        return Optional.of(new UnmetCondition(words, getsOn ? System.nanoTime() : Long.MIN_VALUE + 1));
+        return Optional.of(new UnmetCondition(description, progressing ? System.nanoTime() : Long.MIN_VALUE + 1));
     }
 
     /** Where this machine does not reach it, the leader's word counts. */
-    private boolean isThere(NodeStatus node) {
+    private boolean hasJoined(NodeStatus node) {
         boolean caughtUp = (node.isUp() || node.answersLeader()) && node.isCaughtUp();
         return caughtUp && (nonvoter || node.isVoter());
     }

@@ -39,7 +39,7 @@ public final class LeaderCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) {
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             if (!status.hasLeader()) {
                 throw new CtlException(
                         ExitCode.NO_LEADER,
@@ -78,11 +78,11 @@ public final class LeaderCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             if (to != null) {
                 checkTarget(status);
                 if (to.equals(status.leader())) {
-                    invocation.say(to + " is already the leader");
+                    invocation.info(to + " is already the leader");
                     print(invocation, new TransferResponse(to, status.term() == null ? 0 : status.term(), 0));
                     return ExitCode.OK;
                 }
@@ -96,7 +96,7 @@ public final class LeaderCommand extends GroupCommand {
                             "transfer leadership",
                             "wait until the new leader has committed an entry"),
                     List.of("writes pause for a moment"));
-            if (!new Confirmation(invocation, change).permitsEveryday(plan)) {
+            if (!new Confirmation(invocation, change).confirmIfProtected(plan)) {
                 return ExitCode.OK;
             }
             print(
@@ -115,13 +115,13 @@ public final class LeaderCommand extends GroupCommand {
             }
         }
 
-        private static void print(Invocation invocation, TransferResponse answer) {
-            invocation.print(CommandReport.of("LeaderTransfer", answer)
+        private static void print(Invocation invocation, TransferResponse response) {
+            invocation.print(CommandReport.of("LeaderTransfer", response)
                     .line(
-                            answer.leader(),
-                            " is the leader  term " + answer.term(),
-                            "  " + HumanDuration.of(Duration.ofMillis(answer.durationMs())))
-                    .name(answer.leader()));
+                            response.leader(),
+                            " is the leader  term " + response.term(),
+                            "  " + HumanDuration.format(Duration.ofMillis(response.durationMs())))
+                    .name(response.leader()));
         }
     }
 }

@@ -35,17 +35,17 @@ record MemberChange(
     }
 
     /** Who comes, or comes back. */
-    List<String> come() {
+    List<String> joiningIds() {
         return arrivals.stream().map(JoiningNode::id).toList();
     }
 
     /** The same, as an inventory has them. */
-    List<NodeEntry> places() {
+    List<NodeEntry> joiningEntries() {
         return arrivals.stream().map(arrival -> arrival.place().entry()).toList();
     }
 
     /** Who leaves. */
-    List<String> gone() {
+    List<String> leavingIds() {
         return departures.stream().map(LeavingNode::id).toList();
     }
 }

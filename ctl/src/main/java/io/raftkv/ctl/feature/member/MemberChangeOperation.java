@@ -39,52 +39,52 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
     }
 
     /** Shows the plan, asks, and carries it out. */
-    ExitCode carryOut(MemberChange change, ChangeOptions options) throws IOException {
-        OperationRunner operations = new OperationRunner(invocation);
-        String id = operations.store().freeId();
+    ExitCode execute(MemberChange change, ChangeOptions options) throws IOException {
+        OperationRunner operationRunner = new OperationRunner(invocation);
+        String id = operationRunner.store().newId();
         Procedure procedure = procedure(change, id);
-        boolean begins = false;
+        boolean confirmed = false;
         try {
-            begins = isPermitted(change, new Confirmation(invocation, options), plan(change, procedure));
+            confirmed = isPermitted(change, new Confirmation(invocation, options), plan(change, procedure));
         } finally {
-            if (!begins) {
+            if (!confirmed) {
                 tidy(change); // the program was brought there to be looked at
             }
         }
-        if (begins) {
+        if (confirmed) {
             prepare(change);
-            invocation.print(report(operations.carryOut(this, procedure, id)));
+            invocation.print(report(operationRunner.execute(this, procedure, id)));
         }
         return ExitCode.OK;
     }
 
     private Plan plan(MemberChange change, Procedure procedure) {
         List<String> consequences = new ArrayList<>(procedure.consequences());
-        for (JoiningNode arrival : change.arrivals()) {
-            if (arrival.outfit() != null) {
-                software(arrival)
-                        .exceptions(arrival.outfit().mark())
-                        .forEach(words -> consequences.add(arrival.id() + ": " + words));
+        for (JoiningNode joiningNode : change.arrivals()) {
+            if (joiningNode.outfit() != null) {
+                software(joiningNode)
+                        .policyOverrides(joiningNode.outfit().mark())
+                        .forEach(details -> consequences.add(joiningNode.id() + ": " + details));
             }
         }
         return new Plan(procedure.title(), procedure.stepNames(), consequences);
     }
 
-    private AgentInstallation software(JoiningNode arrival) {
-        return invocation.hosts().service(arrival.place().entry()).software();
+    private AgentInstallation software(JoiningNode joiningNode) {
+        return invocation.hosts().service(joiningNode.place().entry()).software();
     }
 
     boolean isPermitted(MemberChange change, Confirmation confirmation, Plan plan) throws IOException {
-        return confirmation.permits(plan);
+        return confirmation.confirm(plan);
     }
 
     /** What has to be there before the journal begins. */
     void prepare(MemberChange change) {}
 
     /** @return {@link ExitCode#PARTIAL} if a machine that was to be wiped could not be reached */
-    ExitCode carryOutAndWipe(MemberChange change, ChangeOptions options) throws IOException {
-        ExitCode code = carryOut(change, options);
-        boolean left = change.departures().stream().anyMatch(departure -> departure.place() == null);
+    ExitCode executeAndWipe(MemberChange change, ChangeOptions options) throws IOException {
+        ExitCode code = execute(change, options);
+        boolean left = change.departures().stream().anyMatch(leavingNode -> leavingNode.place() == null);
         return left && !options.dryRun() ? ExitCode.PARTIAL : code;
     }
 
@@ -95,63 +95,66 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     private Procedure procedure(MemberChange change, String operation) {
         MemberChangeSteps steps = new MemberChangeSteps(
-                change, operation, invocation.cluster(), arrival -> new HostNodeSetup(invocation, operation, arrival));
+                change,
+                operation,
+                invocation.cluster(),
+                joiningNode -> new HostNodeSetup(invocation, operation, joiningNode));
         return Procedure.ofContext(
                 name(), title(change), change.cluster(), change.clusterId(), change, steps(steps), change.remarks());
     }
 
     List<Step> steps(MemberChangeSteps members) {
-        List<Step> steps = new ArrayList<>(members.ofChange());
-        inventory(members.change()).ifPresent(steps::add);
+        List<Step> steps = new ArrayList<>(members.changeSteps());
+        inventoryStep(members.change()).ifPresent(steps::add);
         return steps;
     }
 
     String title(MemberChange change) {
-        String left = String.join(", ", change.gone());
-        String come = String.join(", ", change.come());
-        if (change.gone().isEmpty()) {
+        String left = String.join(", ", change.leavingIds());
+        String joining = String.join(", ", change.joiningIds());
+        if (change.leavingIds().isEmpty()) {
             return change.arrivals().get(0).comesBack()
-                    ? "Rebuild " + come + " of " + change.cluster()
-                    : "Join " + come + " to " + change.cluster();
+                    ? "Rebuild " + joining + " of " + change.cluster()
+                    : "Join " + joining + " to " + change.cluster();
         }
-        return change.come().isEmpty()
+        return change.joiningIds().isEmpty()
                 ? "Remove " + left + " from " + change.cluster()
-                : "Replace " + left + " of " + change.cluster() + " by " + come;
+                : "Replace " + left + " of " + change.cluster() + " by " + joining;
     }
 
-    private Optional<Step> inventory(MemberChange change) {
-        List<NodeEntry> come = change.arrivals().stream()
-                .filter(arrival -> !arrival.comesBack())
-                .map(arrival -> arrival.place().entry())
+    private Optional<Step> inventoryStep(MemberChange change) {
+        List<NodeEntry> joining = change.arrivals().stream()
+                .filter(joiningNode -> !joiningNode.comesBack())
+                .map(joiningNode -> joiningNode.place().entry())
                 .toList();
-        List<String> words = new ArrayList<>();
-        if (!come.isEmpty()) {
-            words.add("add " + String.join(", ", change.come()) + " to it");
+        List<String> details = new ArrayList<>();
+        if (!joining.isEmpty()) {
+            details.add("add " + String.join(", ", change.joiningIds()) + " to it");
         }
-        if (!change.gone().isEmpty()) {
-            words.add("take " + String.join(", ", change.gone()) + " out");
+        if (!change.leavingIds().isEmpty()) {
+            details.add("take " + String.join(", ", change.leavingIds()) + " out");
         }
-        return words.isEmpty()
+        return details.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new UpdateInventoryStep(
-                        "context " + change.cluster() + " on this machine: " + String.join(", ", words),
+                        "context " + change.cluster() + " on this machine: " + String.join(", ", details),
                         invocation,
                         change.cluster(),
-                        come,
-                        change.gone()));
+                        joining,
+                        change.leavingIds()));
     }
 
     /** Who has left cannot come back with its old data. */
     @Override
-    public void requireWayBack(Operation operation) {
+    public void requireRollbackPossible(Operation operation) {
         List<Step> steps = rebuild(operation).steps();
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i) instanceof MemberRemovalStep farewell
+            if (steps.get(i) instanceof MemberRemovalStep removal
                     && operation.steps().get(i).mayHaveActed()
-                    && isSaid(farewell)) {
+                    && isRemoved(removal)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "cannot roll back after '" + farewell.name() + "'; nothing was changed",
+                        "cannot roll back after '" + removal.name() + "'; nothing was changed",
                         "raftkvctl op resume " + operation.id()
                                 + "; to stop here and keep everything as it is: raftkvctl op abort --as-it-stands "
                                 + operation.id());
@@ -159,9 +162,9 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         }
     }
 
-    private static boolean isSaid(MemberRemovalStep farewell) {
+    private static boolean isRemoved(MemberRemovalStep removal) {
         try {
-            return farewell.isSaid();
+            return removal.isRemoved();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -169,14 +172,14 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
 
     /** Programs that were brought, and are not needed any more. */
     @Override
-    public void tidy(Operation ended) {
+    public void cleanUp(Operation ended) {
         tidy(ended.parameters(MemberChange.class));
     }
 
     private void tidy(MemberChange change) {
-        for (JoiningNode arrival : change.arrivals()) {
-            if (arrival.outfit() != null) {
-                software(arrival).tidy();
+        for (JoiningNode joiningNode : change.arrivals()) {
+            if (joiningNode.outfit() != null) {
+                software(joiningNode).prune();
             }
         }
     }
@@ -186,17 +189,18 @@ public sealed class MemberChangeOperation implements OperationKind permits Clust
         MemberChange change = done.parameters(MemberChange.class);
         List<String> aside = Stream.concat(
                         change.arrivals().stream()
-                                .filter(arrival -> arrival.aside() != null)
-                                .map(arrival -> arrival.id() + ":" + arrival.aside()),
+                                .filter(joiningNode -> joiningNode.aside() != null)
+                                .map(joiningNode -> joiningNode.id() + ":" + joiningNode.aside()),
                         change.departures().stream()
-                                .filter(departure -> departure.aside() != null && !departure.deletes())
-                                .map(departure -> departure.id() + ":" + departure.aside()))
+                                .filter(leavingNode -> leavingNode.aside() != null && !leavingNode.deletes())
+                                .map(leavingNode -> leavingNode.id() + ":" + leavingNode.aside()))
                 .toList();
         CommandReport report = CommandReport.of(
-                "MembersChanged", new MemberChangeResult(change.cluster(), change.come(), change.gone(), aside));
-        change.come().forEach(id -> report.line(id, " is a member of ", change.cluster()));
-        change.gone().forEach(id -> report.line(id, " was removed from ", change.cluster()));
+                "MembersChanged",
+                new MemberChangeResult(change.cluster(), change.joiningIds(), change.leavingIds(), aside));
+        change.joiningIds().forEach(id -> report.line(id, " is a member of ", change.cluster()));
+        change.leavingIds().forEach(id -> report.line(id, " was removed from ", change.cluster()));
         aside.forEach(path -> report.line("  set aside  ", path));
-        return report.names(change.come().isEmpty() ? change.gone() : change.come());
+        return report.names(change.joiningIds().isEmpty() ? change.leavingIds() : change.joiningIds());
     }
 }

@@ -38,7 +38,7 @@ import java.util.UUID;
 
 /** Looks at a cluster and at the machines that are to come or to go, and says what has to be done there. */
 final class MemberChangePlanner {
-    private static final Duration COPY_MAX = Duration.ofMinutes(10);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
 
     private final Invocation invocation;
     private final ClusterStatus status;
@@ -68,34 +68,34 @@ final class MemberChangePlanner {
             return;
         }
         String id = node.id();
-        Quorum left = new Quorum(status.voters() - 1);
-        if (left.voters() == 0) {
+        Quorum remaining = new Quorum(status.voters() - 1);
+        if (remaining.voters() == 0) {
             throw new CtlException(ExitCode.REFUSED, id + " is the last voter and cannot be removed");
         }
-        long answering = status.others(id, NodeStatus::isAnsweringVoter);
-        if (!left.isReachedBy(answering)) {
-            List<String> silent = status.nodes().stream()
+        long reachable = status.others(id, NodeStatus::isAnsweringVoter);
+        if (!remaining.isReachedBy(reachable)) {
+            List<String> unreachable = status.nodes().stream()
                     .filter(each -> each.isVoter() && !each.isAnsweringVoter())
                     .map(NodeStatus::id)
                     .filter(each -> !each.equals(id))
                     .toList();
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "without " + id + " the cluster would lose quorum: " + left.majority() + " of the "
-                            + left.voters() + " remaining voters must be reachable from the leader, and only "
-                            + answering + (answering == 1 ? " is" : " are"),
-                    "bring back " + String.join(", ", silent) + ", or remove "
-                            + (silent.size() == 1 ? "it" : "one of them") + " first");
+                    "without " + id + " the cluster would lose quorum: " + remaining.majority() + " of the "
+                            + remaining.voters() + " remaining voters must be reachable from the leader, and only "
+                            + reachable + (reachable == 1 ? " is" : " are"),
+                    "bring back " + String.join(", ", unreachable) + ", or remove "
+                            + (unreachable.size() == 1 ? "it" : "one of them") + " first");
         }
     }
 
     /** What one voter more or less means for the majority, spelled out for a plan. */
-    static String votersWith(ClusterStatus status, int more) {
+    static String describeQuorumChange(ClusterStatus status, int delta) {
         Quorum before = new Quorum(status.voters());
-        Quorum after = new Quorum(status.voters() + more);
+        Quorum after = new Quorum(status.voters() + delta);
         return "voters " + before.voters() + " → " + after.voters() + ", quorum " + before.majority() + " → "
-                + after.majority() + ", tolerated failures " + before.tolerates() + " → " + after.tolerates()
-                + after.evenWarning().map(warning -> " (" + warning + ")").orElse("");
+                + after.majority() + ", tolerated failures " + before.faultTolerance() + " → " + after.faultTolerance()
+                + after.evenCountWarning().map(warning -> " (" + warning + ")").orElse("");
     }
 
     /** A running member whose machine can be reached: the newcomer becomes like it. */
@@ -117,55 +117,56 @@ final class MemberChangePlanner {
      * @param address of its Raft port
      * @param agent empty for the program that the cluster runs
      */
-    JoiningNode newcomer(NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent)
+    JoiningNode planJoin(NodeEntry entry, String address, boolean nonvoter, Optional<AgentPackage> agent)
             throws IOException {
-        refuseKnown(entry.id());
-        TemplateNode model = model();
-        NodeEntry complete = complete(entry, model);
-        List<ConfigEdit> edits = edits(complete, address, model);
-        ConfigEdit.apply("the configuration of " + complete.id(), model.text(), edits);
+        rejectExistingMember(entry.id());
+        TemplateNode template = template();
+        NodeEntry complete = complete(entry, template);
+        List<ConfigEdit> edits = edits(complete, address, template);
+        ConfigEdit.apply("the configuration of " + complete.id(), template.text(), edits);
         Host host = invocation.hosts().host(complete);
-        Host modelHost = invocation.hosts().host(model.entry());
+        Host templateHost = invocation.hosts().host(template.entry());
         ManagedNode node = invocation.cluster().node(complete);
-        HostPreflightChecks survey = new HostPreflightChecks(host);
+        HostPreflightChecks preflight = new HostPreflightChecks(host);
         long bytes;
-        AgentInstallSpec outfit;
+        AgentInstallSpec installation;
         try (ProgressBar progress = invocation.output().waiting("checking " + complete.id())) {
-            survey.requireAccess();
-            survey.requireIdle(node.service());
+            preflight.requireAccess();
+            preflight.requireIdle(node.service());
             progress.note("checking connections to and from the other members");
-            survey.requireWayTo(
+            preflight.requireConnectivityTo(
                     addresses(status.members().stream().filter(NodeStatus::isUp).toList()));
-            requireWayFromMembers(List.of(address, authority(complete.http())));
-            survey.requireSameTime(modelHost);
-            if (JoiningNodeCertificate.of(invocation.certificates(), model.entry(), model.configuration(), complete)
+            requireConnectivityFromMembers(List.of(address, authority(complete.http())));
+            preflight.requireClockInSync(templateHost);
+            if (JoiningNodeCertificate.of(
+                            invocation.certificates(), template.entry(), template.configuration(), complete)
                     .isEmpty()) {
-                survey.requireCertificates(
-                        modelHost,
-                        model.configuration(),
+                preflight.requireCertificates(
+                        templateHost,
+                        template.configuration(),
                         Endpoint.parse(complete.http()).host());
             }
-            bytes = usedBytes(invocation.cluster().node(model.entry()));
-            Long reserve = model.node().diskReserveBytes();
-            survey.requireRoom(
+            bytes = usedBytes(invocation.cluster().node(template.entry()));
+            Long reserve = template.node().diskReserveBytes();
+            preflight.requireDiskSpace(
                     node.files().view().usableBytes(complete.dataDirectory()), bytes, reserve == null ? 0 : reserve);
             progress.note("copying the agent package");
-            outfit = outfit(node.service().software(), model, agent, edits);
+            installation = installation(node.service().software(), template, agent, edits);
         }
         return new JoiningNode(
                 MemberLocation.of(complete),
                 address,
                 UUID.randomUUID().toString(),
-                aside(node).orElse(null),
+                setAsidePath(node).orElse(null),
                 false,
                 nonvoter,
                 false,
                 bytes,
-                outfit);
+                installation);
     }
 
     /** From each whose machine can be reached now. */
-    private void requireWayFromMembers(List<String> addresses) {
+    private void requireConnectivityFromMembers(List<String> addresses) {
         for (NodeEntry entry : invocation.context().nodes()) {
             if (status.node(entry.id()).filter(NodeStatus::isUp).isEmpty()) {
                 continue;
@@ -177,11 +178,11 @@ final class MemberChangePlanner {
                 invocation.warn("connections from one member were not checked: " + noAccess.getMessage());
                 continue;
             }
-            HostPreflightChecks.requireWayFrom(member, addresses);
+            HostPreflightChecks.requireConnectivityFrom(member, addresses);
         }
     }
 
-    private void refuseKnown(String id) {
+    private void rejectExistingMember(String id) {
         status.member(id).ifPresent(node -> {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -190,7 +191,7 @@ final class MemberChangePlanner {
         });
     }
 
-    private TemplateNode model() throws IOException {
+    private TemplateNode template() throws IOException {
         Context context = invocation.context();
         if (status.nodes().stream().noneMatch(NodeStatus::isUp)) {
             throw new CtlException(ExitCode.UNHEALTHY, "no node is reachable", "raftkvctl status");
@@ -223,20 +224,20 @@ final class MemberChangePlanner {
                         node.id() + " was started without a configuration file, so its configuration cannot be"
                                 + " copied to a new node",
                         "install and configure the new host manually, then: raftkvctl join ID HOST"));
-        RemoteFile there = new RemoteFile(invocation.hosts().host(entry), file);
-        return new TemplateNode(entry, node, file, there.text(), there.settings());
+        RemoteFile source = new RemoteFile(invocation.hosts().host(entry), file);
+        return new TemplateNode(entry, node, file, source.text(), source.settings());
     }
 
     /** With the settings of its model, it keeps its data in the same place, and speaks HTTPS if that one does. */
-    private static NodeEntry complete(NodeEntry entry, TemplateNode model) {
+    private static NodeEntry complete(NodeEntry entry, TemplateNode template) {
         Endpoint own = Endpoint.parse(entry.http());
-        boolean secure = Endpoint.parse(model.entry().http()).secure();
+        boolean secure = Endpoint.parse(template.entry().http()).secure();
         return new NodeEntry(
                 entry.id(),
                 new Endpoint(secure, own.host(), own.port()).toString(),
                 entry.ssh(),
-                model.entry().service(),
-                model.entry().dataDir(),
+                template.entry().service(),
+                template.entry().dataDir(),
                 entry.sudo());
     }
 
@@ -255,25 +256,26 @@ final class MemberChangePlanner {
     }
 
     /** What a node has for itself alone. */
-    private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode model) {
+    private List<ConfigEdit> edits(NodeEntry entry, String address, TemplateNode template) {
         String members =
                 String.join(",", status.members().stream().map(NodeStatus::http).toList());
         return List.of(
                 new ConfigEdit("raft.node_id", entry.id()),
-                new ConfigEdit("raft.raft_addr", listens(model.value("raft.raft_addr"), address)),
+                new ConfigEdit("raft.raft_addr", listenAddress(template.value("raft.raft_addr"), address)),
                 new ConfigEdit("raft.advertise_addr", address),
                 new ConfigEdit("raft.join_addr", members),
                 new ConfigEdit("raft.bootstrap", "false"),
-                new ConfigEdit("server.http_addr", listens(model.value("server.http_addr"), authority(entry.http()))),
+                new ConfigEdit(
+                        "server.http_addr", listenAddress(template.value("server.http_addr"), authority(entry.http()))),
                 new ConfigEdit("server.advertise_http", entry.http()));
     }
 
     /** On all addresses of the machine where the model does so, else on the node's own. */
-    private static String listens(String model, String own) {
-        return isEverywhere(model) ? port(own) : own;
+    private static String listenAddress(String template, String own) {
+        return isWildcard(template) ? port(own) : own;
     }
 
-    private static boolean isEverywhere(String address) {
+    private static boolean isWildcard(String address) {
         return address.matches("(0\\.0\\.0\\.0|\\[::])?(:.*)?");
     }
 
@@ -282,35 +284,38 @@ final class MemberChangePlanner {
         return address.substring(address.lastIndexOf(':'));
     }
 
-    private AgentInstallSpec outfit(
-            AgentInstallation software, TemplateNode model, Optional<AgentPackage> given, List<ConfigEdit> edits)
+    private AgentInstallSpec installation(
+            AgentInstallation agentInstallation,
+            TemplateNode template,
+            Optional<AgentPackage> given,
+            List<ConfigEdit> edits)
             throws IOException {
-        Optional<String> before = software.installed();
+        Optional<String> before = agentInstallation.installed();
         String mark;
         if (given.isPresent()) {
-            mark = software.bring(given.get(), COPY_MAX);
+            mark = agentInstallation.stage(given.get(), COPY_TIMEOUT);
         } else {
             Path directory = Files.createTempDirectory("raftkvctl");
             try {
-                AgentInstallation there =
-                        invocation.hosts().service(model.entry()).software();
-                mark = software.bring(there.fetch(directory), COPY_MAX);
+                AgentInstallation source =
+                        invocation.hosts().service(template.entry()).software();
+                mark = agentInstallation.stage(source.fetch(directory), COPY_TIMEOUT);
             } finally {
                 Files.deleteIfExists(directory.resolve("raftkv-agent"));
                 Files.deleteIfExists(directory);
             }
         }
-        String version = version(software, mark, model);
+        String version = version(agentInstallation, mark, template);
         return new AgentInstallSpec(
-                mark, version, before.orElse(null), model.entry().id(), model.file(), edits);
+                mark, version, before.orElse(null), template.entry().id(), template.file(), edits);
     }
 
     /** Both write one log, so a newcomer begins with the version that the others have. */
-    private String version(AgentInstallation software, String mark, TemplateNode model) {
-        String cluster = model.node().version();
+    private String version(AgentInstallation agentInstallation, String mark, TemplateNode template) {
+        String cluster = template.node().version();
         AgentBinaryReport report;
         try {
-            report = software.examine(mark);
+            report = agentInstallation.inspect(mark);
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_COMMAND_FAILED) {
                 throw e;
@@ -322,8 +327,8 @@ final class MemberChangePlanner {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the package contains raftkv-agent " + version + ", but "
-                            + model.entry().id() + " runs " + cluster,
-                    "omit --package to copy the agent from " + model.entry().id()
+                            + template.entry().id() + " runs " + cluster,
+                    "omit --package to copy the agent from " + template.entry().id()
                             + ". To change the version on all nodes: raftkvctl upgrade run");
         }
         return version;
@@ -334,31 +339,31 @@ final class MemberChangePlanner {
     }
 
     /** @return where data goes that is there, so that nothing is lost; empty when there is none */
-    static Optional<String> aside(ManagedNode node) throws IOException {
+    static Optional<String> setAsidePath(ManagedNode node) throws IOException {
         Path data = node.dataDirectory();
-        Optional<Path> aside = node.files().asideForRemoved(data);
-        boolean mounted = aside.filter(path -> path.startsWith(data)).isPresent();
-        return mounted || hasData(node, aside) ? aside.map(Path::toString) : Optional.empty();
+        Optional<Path> setAsidePath = node.files().setAsidePathForRemoved(data);
+        boolean mounted = setAsidePath.filter(path -> path.startsWith(data)).isPresent();
+        return mounted || hasData(node, setAsidePath) ? setAsidePath.map(Path::toString) : Optional.empty();
     }
 
     static boolean hasData(ManagedNode node) throws IOException {
-        return hasData(node, node.files().asideForRemoved(node.dataDirectory()));
+        return hasData(node, node.files().setAsidePathForRemoved(node.dataDirectory()));
     }
 
-    private static boolean hasData(ManagedNode node, Optional<Path> aside) throws IOException {
-        return aside.isPresent()
-                && node.data(new DataLocation(node.dataDirectory(), aside, "plan"))
-                        .isTaken();
+    private static boolean hasData(ManagedNode node, Optional<Path> setAsidePath) throws IOException {
+        return setAsidePath.isPresent()
+                && node.data(new DataLocation(node.dataDirectory(), setAsidePath, "plan"))
+                        .isOccupied();
     }
 
     /** A node that begins anew on its own machine, with nothing but its name. */
-    JoiningNode comeback(String id) throws IOException {
+    JoiningNode planRejoin(String id) throws IOException {
         NodeEntry entry = NodeArgument.entry(invocation.context(), id);
         Optional<NodeStatus> member = status.member(id);
         member.ifPresent(each -> requireQuorum(status, each));
         NodeStartupConfig next =
                 NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), entry);
-        requireSomebodyToAsk(next, id);
+        requireJoinAddress(next, id);
         ManagedNode node = invocation.cluster().node(entry);
         boolean ran = node.service().status().state() == ServiceState.RUNNING;
         long bytes = usedBytes(node);
@@ -366,7 +371,7 @@ final class MemberChangePlanner {
                 MemberLocation.of(entry),
                 address(next, entry, member),
                 UUID.randomUUID().toString(),
-                aside(node).orElse(null),
+                setAsidePath(node).orElse(null),
                 ran,
                 member.filter(each -> !each.isVoter() && !each.isChanging()).isPresent(),
                 true,
@@ -375,10 +380,10 @@ final class MemberChangePlanner {
     }
 
     /** A founder's configuration may name nobody else. */
-    private void requireSomebodyToAsk(NodeStartupConfig next, String id) {
-        boolean nobody =
+    private void requireJoinAddress(NodeStartupConfig next, String id) {
+        boolean noJoinAddress =
                 next.next().value("raft.join_addr").filter(String::isBlank).isPresent();
-        if (nobody) {
+        if (noJoinAddress) {
             String others = String.join(
                     "\", \"",
                     status.nodes().stream()
@@ -395,13 +400,13 @@ final class MemberChangePlanner {
 
     /** Where its next start will listen. Its configuration wins over what the cluster remembers: it may have moved. */
     private static String address(NodeStartupConfig next, NodeEntry entry, Optional<NodeStatus> member) {
-        String listens = next.next().value("raft.raft_addr").orElse(":7000");
+        String listenAddress = next.next().value("raft.raft_addr").orElse(":7000");
         return next.next()
                 .value("raft.advertise_addr")
                 .filter(text -> !text.isBlank())
-                .or(() -> Optional.of(listens).filter(text -> !isEverywhere(text)))
+                .or(() -> Optional.of(listenAddress).filter(text -> !isWildcard(text)))
                 .or(() -> member.map(NodeStatus::address))
-                .orElseGet(() -> Endpoint.parse(entry.http()).host() + port(listens));
+                .orElseGet(() -> Endpoint.parse(entry.http()).host() + port(listenAddress));
     }
 
     /**
@@ -409,7 +414,7 @@ final class MemberChangePlanner {
      *
      * @param remarks gets a line about its machine
      */
-    LeavingNode departure(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
+    LeavingNode planRemoval(String id, boolean wipes, boolean deletes, List<String> remarks) throws IOException {
         if (!wipes) {
             remarks.add("the service and data of " + id + " are left in place; its agent no longer serves requests");
             return new LeavingNode(id, null, null, false, false);
@@ -418,12 +423,13 @@ final class MemberChangePlanner {
         ManagedNode node = invocation.cluster().node(entry);
         try {
             node.service().status();
-            Optional<String> aside = aside(node);
-            remarks.add(aside.map(path -> deletes
+            Optional<String> setAsidePath = setAsidePath(node);
+            remarks.add(setAsidePath
+                    .map(path -> deletes
                             ? "THE DATA OF " + id + " IS DELETED; the other members have a full copy"
                             : "the data of " + id + " is kept on its host, in " + path)
                     .orElse("there is no data on the host of " + id));
-            return new LeavingNode(id, MemberLocation.of(entry), aside.orElse(null), false, deletes);
+            return new LeavingNode(id, MemberLocation.of(entry), setAsidePath.orElse(null), false, deletes);
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                 throw e;

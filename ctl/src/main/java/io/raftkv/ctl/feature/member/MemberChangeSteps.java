@@ -39,13 +39,13 @@ record MemberChangeSteps(
         MemberChange change, String operation, Cluster cluster, Function<JoiningNode, NodeSetup> setups) {
     private static final String VOTER = "Voter";
     private static final String NONVOTER = "Nonvoter";
-    private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
     /** In a cluster that serves. */
-    List<Step> ofChange() {
+    List<Step> changeSteps() {
         List<Step> steps = new ArrayList<>();
-        change.arrivals().forEach(arrival -> arrive(arrival, steps));
-        change.departures().forEach(departure -> depart(departure, steps));
+        change.arrivals().forEach(joiningNode -> addJoinSteps(joiningNode, steps));
+        change.departures().forEach(leavingNode -> addRemovalSteps(leavingNode, steps));
         return steps;
     }
 
@@ -54,52 +54,56 @@ record MemberChangeSteps(
      *
      * @param credentials what the configurations need, and what needs the package on all machines; none in an open cluster
      */
-    List<Step> ofCreation(List<Step> credentials) {
+    List<Step> createSteps(List<Step> credentials) {
         List<Step> steps = new ArrayList<>();
         List<Step> later = new ArrayList<>(credentials);
         List<Step> starts = new ArrayList<>();
-        for (JoiningNode arrival : change.arrivals()) {
-            String id = arrival.id();
-            boolean founds = arrival.instance() == null;
-            ManagedNode node = cluster.node(arrival.place().entry());
-            DataLocation place = place(node, arrival.aside());
-            steps.add(install(node, arrival.outfit()));
+        for (JoiningNode joiningNode : change.arrivals()) {
+            String id = joiningNode.id();
+            boolean bootstrap = joiningNode.instance() == null;
+            ManagedNode node = cluster.node(joiningNode.place().entry());
+            DataLocation place = place(node, joiningNode.aside());
+            steps.add(install(node, joiningNode.outfit()));
             (credentials.isEmpty() ? steps : later)
-                    .add(new ConfigureStep(id + ": configure it", node, place, setups.apply(arrival), !founds));
+                    .add(new ConfigureStep(id + ": configure it", node, place, setups.apply(joiningNode), !bootstrap));
             starts.add(new StartStep(
-                    "start " + id + (founds ? ": it founds the cluster" : ": it joins"), cluster, node, place));
+                    "start " + id + (bootstrap ? ": it founds the cluster" : ": it joins"), cluster, node, place));
         }
         steps.addAll(later);
         steps.addAll(starts);
-        steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.come()));
+        steps.add(new AwaitVotersStep("wait until every node has a vote", cluster, change.joiningIds()));
         return steps;
     }
 
     /** Everybody leaves. No data is moved before all are down. */
-    List<Step> ofDestruction() {
+    List<Step> destroySteps() {
         List<Step> steps = new ArrayList<>();
-        change.departures().forEach(departure -> steps.add(retire(departure)));
-        change.departures().forEach(departure -> wipe(departure).ifPresent(steps::add));
+        change.departures().forEach(leavingNode -> steps.add(disableService(leavingNode)));
+        change.departures().forEach(leavingNode -> wipe(leavingNode).ifPresent(steps::add));
         return steps;
     }
 
-    private void arrive(JoiningNode arrival, List<Step> steps) {
-        String id = arrival.id();
-        AgentInstallSpec outfit = arrival.outfit();
-        ManagedNode node = cluster.node(arrival.place().entry());
-        DataLocation place = place(node, arrival.aside());
-        NodeSetup setup = setups.apply(arrival);
-        if (outfit != null) {
-            steps.add(install(node, outfit));
+    private void addJoinSteps(JoiningNode joiningNode, List<Step> steps) {
+        String id = joiningNode.id();
+        AgentInstallSpec installation = joiningNode.outfit();
+        ManagedNode node = cluster.node(joiningNode.place().entry());
+        DataLocation place = place(node, joiningNode.aside());
+        NodeSetup setup = setups.apply(joiningNode);
+        if (installation != null) {
+            steps.add(install(node, installation));
         }
-        if (arrival.aside() != null) {
+        if (joiningNode.aside() != null) {
             steps.add(new SetAsideStep(
-                    id + ": set its old data aside as " + arrival.aside(), cluster, node, place, arrival.ran()));
+                    id + ": set its old data aside as " + joiningNode.aside(),
+                    cluster,
+                    node,
+                    place,
+                    joiningNode.ran()));
         }
-        if (outfit != null) {
-            steps.add(new ConfigureStep(id + ": configure it like " + outfit.source(), node, place, setup, true));
+        if (installation != null) {
+            steps.add(new ConfigureStep(id + ": configure it like " + installation.source(), node, place, setup, true));
         }
-        if (arrival.comesBack()) {
+        if (joiningNode.comesBack()) {
             steps.add(new RemoveForRejoinStep(
                     "take " + id + " out of the cluster: its old data is fenced from here on",
                     cluster,
@@ -109,53 +113,53 @@ record MemberChangeSteps(
         }
         JoinRequest request = new JoinRequest(
                 id,
-                arrival.address(),
-                arrival.place().http(),
+                joiningNode.address(),
+                joiningNode.place().http(),
                 null,
-                arrival.instance(),
+                joiningNode.instance(),
                 null,
                 null,
-                arrival.nonvoter() ? Boolean.TRUE : null,
+                joiningNode.nonvoter() ? Boolean.TRUE : null,
                 null);
-        String enters = "let " + id + " (" + arrival.address() + ") in without a vote, and start it";
-        steps.add(new AddNonvoterStep(enters, cluster, request, new StartStep(enters, cluster, node, place)));
+        String stepName = "let " + id + " (" + joiningNode.address() + ") in without a vote, and start it";
+        steps.add(new AddNonvoterStep(stepName, cluster, request, new StartStep(stepName, cluster, node, place)));
         steps.add(new CatchUpStep(
-                "let " + id + " receive the data" + (arrival.nonvoter() ? "" : ", and give it a vote"),
+                "let " + id + " receive the data" + (joiningNode.nonvoter() ? "" : ", and give it a vote"),
                 cluster,
                 node,
-                arrival.nonvoter(),
-                arrival.bytes()));
+                joiningNode.nonvoter(),
+                joiningNode.bytes()));
         steps.add(new AwaitMemberListStep(
-                "check that every member lists " + id, cluster, id, arrival.nonvoter() ? NONVOTER : VOTER));
+                "check that every member lists " + id, cluster, id, joiningNode.nonvoter() ? NONVOTER : VOTER));
     }
 
-    private void depart(LeavingNode departure, List<Step> steps) {
-        String id = departure.id();
+    private void addRemovalSteps(LeavingNode leavingNode, List<Step> steps) {
+        String id = leavingNode.id();
         steps.add(new LeaveStep("take " + id + " out of the cluster", cluster, id));
         steps.add(new AwaitMemberListStep("check that no member lists " + id, cluster, id, null));
-        if (departure.place() != null) {
-            steps.add(retire(departure));
-            wipe(departure).ifPresent(steps::add);
+        if (leavingNode.place() != null) {
+            steps.add(disableService(leavingNode));
+            wipe(leavingNode).ifPresent(steps::add);
         }
     }
 
-    private static Step install(ManagedNode node, AgentInstallSpec outfit) {
-        String name = node.id() + ": install raftkv-agent " + outfit.version();
-        return new InstallStep(name, node, outfit.mark(), outfit.before());
+    private static Step install(ManagedNode node, AgentInstallSpec installation) {
+        String name = node.id() + ": install raftkv-agent " + installation.version();
+        return new InstallStep(name, node, installation.mark(), installation.before());
     }
 
-    private Step retire(LeavingNode departure) {
-        ManagedNode node = cluster.node(departure.place().entry());
+    private Step disableService(LeavingNode leavingNode) {
+        ManagedNode node = cluster.node(leavingNode.place().entry());
         return new DisableServiceStep(
-                node.id() + ": stop its service, also for the next boot", cluster, node, departure.ran());
+                node.id() + ": stop its service, also for the next boot", cluster, node, leavingNode.ran());
     }
 
     /** @return empty where it has no data */
-    private Optional<Step> wipe(LeavingNode departure) {
-        ManagedNode node = cluster.node(departure.place().entry());
-        DataLocation place = place(node, departure.aside());
-        return Optional.ofNullable(departure.aside())
-                .map(aside -> departure.deletes()
+    private Optional<Step> wipe(LeavingNode leavingNode) {
+        ManagedNode node = cluster.node(leavingNode.place().entry());
+        DataLocation place = place(node, leavingNode.aside());
+        return Optional.ofNullable(leavingNode.aside())
+                .map(aside -> leavingNode.deletes()
                         ? new DeleteStep(node.id() + ": delete its data", cluster, node, place)
                         : new SetAsideStep(
                                 node.id() + ": set its data aside as " + aside, cluster, node, place, false));
@@ -177,26 +181,26 @@ record MemberChangeSteps(
      */
     record InstallStep(String name, ManagedNode node, String mark, String before) implements Step {
         @Override
-        public boolean isProven() {
-            return node.software().has(mark);
+        public boolean isComplete() {
+            return node.software().isInstalled(mark);
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             install(mark);
         }
 
         /** Packages let a service start at the next boot: without its configuration it would found a cluster. */
         private void install(String program) {
-            node.software().install(program, INSTALL_MAX);
-            node.service().startAtBoot(false);
+            node.software().install(program, INSTALL_TIMEOUT);
+            node.service().setStartsAtBoot(false);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
             if (before == null) {
                 node.software().remove();
-                node.software().tidy();
+                node.software().prune();
             } else {
                 install(before);
             }
@@ -207,11 +211,11 @@ record MemberChangeSteps(
     /** Makes a data directory one that can only join. */
     private static void makeReadyToJoin(ManagedNode node, DataLocation place, NodeSetup setup) throws IOException {
         node.data(place).move(DataMove.PROVIDE);
-        setup.mark();
+        setup.writeJoinMarker();
     }
 
     private static boolean isReadyToJoin(ManagedNode node, NodeSetup setup) throws IOException {
-        return hasJoined(node) || setup.isMarked();
+        return hasJoined(node) || setup.hasJoinMarker();
     }
 
     /**
@@ -222,12 +226,12 @@ record MemberChangeSteps(
     record ConfigureStep(String name, ManagedNode node, DataLocation place, NodeSetup setup, boolean joins)
             implements Step {
         @Override
-        public boolean isProven() throws IOException {
+        public boolean isComplete() throws IOException {
             return setup.isConfigured() && (!joins || isReadyToJoin(node, setup));
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             if (joins) {
                 makeReadyToJoin(node, place, setup);
             }
@@ -236,9 +240,9 @@ record MemberChangeSteps(
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            setup.takeConfigurationBack();
+            setup.rollBackConfiguration();
             if (joins && !hasJoined(node)) {
-                setup.unmark();
+                setup.deleteJoinMarker();
             }
             return UndoResult.UNDONE;
         }
@@ -247,13 +251,13 @@ record MemberChangeSteps(
     /** A node that leaves for good. */
     record LeaveStep(String name, Cluster cluster, String id) implements MemberRemovalStep {
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return !isMember(cluster, id);
         }
 
         @Override
-        public boolean isSaid() {
-            return isProven();
+        public boolean isRemoved() {
+            return isComplete();
         }
 
         @Override
@@ -262,7 +266,7 @@ record MemberChangeSteps(
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             cluster.remove(id);
         }
     }
@@ -279,13 +283,13 @@ record MemberChangeSteps(
     record RemoveForRejoinStep(String name, Cluster cluster, ManagedNode node, DataLocation place, NodeSetup setup)
             implements MemberRemovalStep {
         @Override
-        public boolean isProven() throws IOException {
+        public boolean isComplete() throws IOException {
             return isReadyToJoin(node, setup);
         }
 
         @Override
-        public boolean isSaid() throws IOException {
-            return isProven() || !isMember(cluster, node.id());
+        public boolean isRemoved() throws IOException {
+            return isComplete() || !isMember(cluster, node.id());
         }
 
         @Override
@@ -295,8 +299,8 @@ record MemberChangeSteps(
 
         /** Its machine, or somebody, may have started the service again since it was stopped. */
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            node.service().stop(cluster.patience().stop());
+        public void execute(ProgressListener listener) throws IOException {
+            node.service().stop(cluster.timeouts().stop());
             if (isMember(cluster, node.id())) {
                 cluster.remove(node.id());
             }
@@ -306,26 +310,26 @@ record MemberChangeSteps(
 
     /** @throws CtlException when nobody can say who the members are */
     private static boolean isMember(Cluster cluster, String id) {
-        Timeouts patience = cluster.patience();
-        ClusterStatus told = patience.answer(
-                patience.agreement(),
+        Timeouts timeouts = cluster.timeouts();
+        ClusterStatus status = timeouts.poll(
+                timeouts.agreement(),
                 () -> Optional.of(cluster.status()).filter(ClusterStatus::hasLeader),
                 () -> new CtlException(
                         ExitCode.NO_LEADER, "cannot list the members because there is no leader", "raftkvctl status"));
-        return told.member(id).isPresent();
+        return status.member(id).isPresent();
     }
 
     /** Lets a node in without a vote, and starts it. */
     record AddNonvoterStep(String name, Cluster cluster, JoinRequest request, StartStep start) implements Step {
         @Override
-        public boolean isProven() throws IOException {
-            return start.isProven() && isMember(cluster, request.nodeId());
+        public boolean isComplete() throws IOException {
+            return start.isComplete() && isMember(cluster, request.nodeId());
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             cluster.admit(request);
-            start.act(listener);
+            start.execute(listener);
         }
 
         @Override
@@ -340,49 +344,49 @@ record MemberChangeSteps(
     /** Starts a node that begins a life, and waits until it is a member. */
     record StartStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
         @Override
-        public boolean isProven() throws IOException {
+        public boolean isComplete() throws IOException {
             return hasJoined(node) && !node.service().status().isDown();
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             HostService service = node.service();
-            Timeouts patience = cluster.patience();
-            service.startAtBoot(true);
-            service.start(patience.start());
-            ServiceStatus status = patience.answer(
-                    patience.start(),
+            Timeouts timeouts = cluster.timeouts();
+            service.setStartsAtBoot(true);
+            service.start(timeouts.start());
+            ServiceStatus status = timeouts.poll(
+                    timeouts.start(),
                     () -> {
                         listener.note("waiting for the node to join");
                         ServiceStatus now = service.status();
                         return now.isDown() || hasJoinedNow() ? Optional.of(now) : Optional.empty();
                     },
-                    () -> stuck(ExitCode.TIMEOUT, service.status()));
+                    () -> joinFailure(ExitCode.TIMEOUT, service.status()));
             if (status.isDown()) {
-                throw stuck(ExitCode.FAILURE, status);
+                throw joinFailure(ExitCode.FAILURE, status);
             }
         }
 
         private boolean hasJoinedNow() {
             try {
                 return hasJoined(node);
-            } catch (IOException notTold) {
+            } catch (IOException unavailable) {
                 return false;
             }
         }
 
-        private CtlException stuck(ExitCode code, ServiceStatus status) {
+        private CtlException joinFailure(ExitCode code, ServiceStatus status) {
             return new CtlException(
                     code,
                     node.id() + " was started but has not joined; its service is "
-                            + status.state().word(),
+                            + status.state().label(),
                     "raftkvctl node logs " + node.id() + "; then resume");
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            node.service().startAtBoot(false);
-            node.service().stop(cluster.patience().stop());
+            node.service().setStartsAtBoot(false);
+            node.service().stop(cluster.timeouts().stop());
             return NodeSteps.undone(node.data(place).move(DataMove.KEEP));
         }
     }
@@ -395,34 +399,34 @@ record MemberChangeSteps(
     record CatchUpStep(String name, Cluster cluster, ManagedNode node, boolean nonvoter, long bytes)
             implements WaitStep {
         /** More than any number of bytes: who replays its log has received them all. */
-        private static final long REPLAYS = 1L << 62;
+        private static final long REPLAY_PROGRESS_BASE = 1L << 62;
 
         @Override
-        public boolean isProven() {
-            return isThere(cluster.status());
+        public boolean isComplete() {
+            return isCaughtUp(cluster.status());
         }
 
-        private boolean isThere(ClusterStatus clusterStatus) {
+        private boolean isCaughtUp(ClusterStatus clusterStatus) {
             return clusterStatus.hasLeader()
                     && clusterStatus
                             .node(node.id())
-                            .filter(seen -> seen.isUp() && seen.isCaughtUp())
-                            .filter(seen -> nonvoter ? seen.isMember() : seen.isVoter() && seen.votes())
+                            .filter(member -> member.isUp() && member.isCaughtUp())
+                            .filter(member -> nonvoter ? member.isMember() : member.isVoter() && member.votes())
                             .isPresent();
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            Timeouts patience = cluster.patience().renewed();
-            CatchUpRate approach = new CatchUpRate();
-            patience.until(
-                    patience.progress(),
-                    () -> missing(listener, approach),
-                    words -> {},
-                    words -> new CtlException(
+        public void execute(ProgressListener listener) {
+            Timeouts timeouts = cluster.timeouts().extendedOnProgress();
+            CatchUpRate catchUpRate = new CatchUpRate();
+            timeouts.awaitCondition(
+                    timeouts.progress(),
+                    () -> unmetCondition(listener, catchUpRate),
+                    description -> {},
+                    description -> new CtlException(
                             ExitCode.TIMEOUT,
                             node.id() + " has joined, but its replication lag has not decreased for "
-                                    + HumanDuration.of(patience.progress())
+                                    + HumanDuration.format(timeouts.progress())
                                     + cluster.status()
                                             .node(node.id())
                                             .map(NodeStatus::refusal)
@@ -431,18 +435,18 @@ record MemberChangeSteps(
                             "raftkvctl node logs " + node.id() + "; then resume"));
         }
 
-        private Optional<UnmetCondition> missing(ProgressListener listener, CatchUpRate approach) {
+        private Optional<UnmetCondition> unmetCondition(ProgressListener listener, CatchUpRate catchUpRate) {
             ClusterStatus clusterStatus = cluster.status();
-            if (isThere(clusterStatus)) {
+            if (isCaughtUp(clusterStatus)) {
                 return Optional.empty();
             }
             Optional<Long> lag = clusterStatus
                     .node(node.id())
-                    .filter(seen -> seen.appliedIndex() != null && seen.appliedIndex() > 0)
+                    .filter(member -> member.appliedIndex() != null && member.appliedIndex() > 0)
                     .map(NodeStatus::lag);
             if (lag.isPresent()) {
-                listener.note("lag " + lag.get() + approach.left(lag.get()));
-                return Optional.of(new UnmetCondition("", REPLAYS - lag.get()));
+                listener.note("lag " + lag.get() + catchUpRate.formatTimeRemaining(lag.get()));
+                return Optional.of(new UnmetCondition("", REPLAY_PROGRESS_BASE - lag.get()));
             }
             long received = received();
             listener.bytes(bytes == 0 ? received : Math.min(received, bytes), bytes);
@@ -452,7 +456,7 @@ record MemberChangeSteps(
         private long received() {
             try {
                 return node.files().view().usedBytes(node.dataDirectory());
-            } catch (IOException notTold) {
+            } catch (IOException unavailable) {
                 return 0;
             }
         }
@@ -461,19 +465,19 @@ record MemberChangeSteps(
     /** How fast a lag gets smaller. */
     private static final class CatchUpRate {
         private final long startNanos = System.nanoTime();
-        private long first = -1;
-        private long least = Long.MAX_VALUE;
+        private long initialLag = -1;
+        private long minLag = Long.MAX_VALUE;
 
         /** In words, once there is something to reckon with. */
-        String left(long lag) {
-            first = first < 0 ? lag : first;
-            least = Math.min(least, lag);
-            long gone = first - least;
-            if (gone <= 0 || least == 0) {
+        String formatTimeRemaining(long lag) {
+            initialLag = initialLag < 0 ? lag : initialLag;
+            minLag = Math.min(minLag, lag);
+            long reduction = initialLag - minLag;
+            if (reduction <= 0 || minLag == 0) {
                 return "";
             }
-            long nanos = (long) ((double) (System.nanoTime() - startNanos) / gone * least);
-            return ", about " + HumanDuration.of(Duration.ofNanos(nanos)) + " left";
+            long nanos = (long) ((double) (System.nanoTime() - startNanos) / reduction * minLag);
+            return ", about " + HumanDuration.format(Duration.ofNanos(nanos)) + " left";
         }
     }
 
@@ -484,20 +488,20 @@ record MemberChangeSteps(
      */
     record AwaitMemberListStep(String name, Cluster cluster, String id, String suffrage) implements WaitStep {
         @Override
-        public boolean isProven() {
-            return others().isEmpty();
+        public boolean isComplete() {
+            return outdatedMembers().isEmpty();
         }
 
-        private List<String> others() {
-            return cluster.whoDisagrees(id, Optional.ofNullable(suffrage));
+        private List<String> outdatedMembers() {
+            return cluster.disagreeingMembers(id, Optional.ofNullable(suffrage));
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            Timeouts patience = cluster.patience();
-            patience.until(
-                    patience.agreement(),
-                    () -> Optional.of(String.join(", ", others()))
+        public void execute(ProgressListener listener) {
+            Timeouts timeouts = cluster.timeouts();
+            timeouts.awaitCondition(
+                    timeouts.agreement(),
+                    () -> Optional.of(String.join(", ", outdatedMembers()))
                             .filter(ids -> !ids.isEmpty())
                             .map(UnmetCondition::new),
                     ids -> listener.note("not yet applied on " + ids),
@@ -515,21 +519,21 @@ record MemberChangeSteps(
      */
     record DisableServiceStep(String name, Cluster cluster, ManagedNode node, boolean starts) implements Step {
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return node.service().status().isDown() && !node.service().startsAtBoot();
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            node.service().startAtBoot(false);
-            node.service().stop(cluster.patience().stop());
+        public void execute(ProgressListener listener) {
+            node.service().setStartsAtBoot(false);
+            node.service().stop(cluster.timeouts().stop());
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            node.service().startAtBoot(true);
+            node.service().setStartsAtBoot(true);
             if (starts) {
-                node.service().start(cluster.patience().start());
+                node.service().start(cluster.timeouts().start());
             }
             return UndoResult.UNDONE;
         }
@@ -538,14 +542,14 @@ record MemberChangeSteps(
     /** Deletes the data of a node that has left. */
     record DeleteStep(String name, Cluster cluster, ManagedNode node, DataLocation place) implements Step {
         @Override
-        public boolean isProven() throws IOException {
-            return !node.data(place).isTaken()
+        public boolean isComplete() throws IOException {
+            return !node.data(place).isOccupied()
                     && !node.files().view().exists(place.aside().orElseThrow());
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            node.service().stop(cluster.patience().stop());
+        public void execute(ProgressListener listener) throws IOException {
+            node.service().stop(cluster.timeouts().stop());
             node.data(place).move(DataMove.DELETE);
         }
 

@@ -32,7 +32,7 @@ final class NewHostOptions {
         return file != null || ssh != null;
     }
 
-    Optional<AgentPackage> agent() throws IOException {
+    Optional<AgentPackage> agentPackage() throws IOException {
         return file == null ? Optional.empty() : Optional.of(AgentPackage.of(file));
     }
 

@@ -7,16 +7,16 @@ interface NodeSetup {
     /** Writes the node's configuration once its own agent has checked it. What was there before is kept beside it. */
     void configure();
 
-    void takeConfigurationBack();
+    void rollBackConfiguration();
 
     /**
      * Whether the data directory is marked as that of the life that begins with this operation: whatever the configuration
      * says, an agent that starts on it asks to join, and never founds a cluster.
      */
-    boolean isMarked();
+    boolean hasJoinMarker();
 
     /** There is a data directory, and its agent is down. */
-    void mark();
+    void writeJoinMarker();
 
-    void unmark();
+    void deleteJoinMarker();
 }

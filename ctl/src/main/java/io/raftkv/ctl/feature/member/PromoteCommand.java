@@ -29,18 +29,18 @@ public final class PromoteCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         Plan plan = new Plan(
                 "Promote " + id + " in " + invocation.context().name(),
                 List.of("make " + id + " a voter, if it is at most 100 entries behind"),
-                List.of(MemberChangePlanner.votersWith(status, 1)));
-        if (!new Confirmation(invocation, change).permits(plan)) {
+                List.of(MemberChangePlanner.describeQuorumChange(status, 1)));
+        if (!new Confirmation(invocation, change).confirm(plan)) {
             return ExitCode.OK;
         }
-        PromoteResponse answer = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
-        invocation.print(CommandReport.of("NodePromoted", answer)
-                .line(answer.nodeId(), "  ", answer.suffrage(), "  ", answer.status())
-                .name(answer.nodeId()));
+        PromoteResponse response = invocation.changeMembers("promote " + id, leader -> leader.promote(id));
+        invocation.print(CommandReport.of("NodePromoted", response)
+                .line(response.nodeId(), "  ", response.suffrage(), "  ", response.status())
+                .name(response.nodeId()));
         return ExitCode.OK;
     }
 }

@@ -57,8 +57,8 @@ public class RemoveCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        requireFit();
-        ClusterStatus status = invocation.survey().take();
+        validateOptions();
+        ClusterStatus status = invocation.survey().collect();
         if (wipe) {
             return wipe(invocation, status);
         }
@@ -66,21 +66,21 @@ public class RemoveCommand extends CtlCommand {
         if (acceptDataLoss == null) {
             MemberChangePlanner.requireQuorum(status, node);
         }
-        if (!new Confirmation(invocation, change).permits(plan(invocation, status, node))) {
+        if (!new Confirmation(invocation, change).confirm(plan(invocation, status, node))) {
             return ExitCode.OK;
         }
-        RemoveResponse answer = invocation.changeMembers(
+        RemoveResponse response = invocation.changeMembers(
                 "remove " + id, leader -> leader.remove(new RemoveRequest(id, acceptDataLoss)));
-        if (answer.warning() != null) {
-            invocation.warn(answer.warning());
+        if (response.warning() != null) {
+            invocation.warn(response.warning());
         }
-        invocation.print(CommandReport.of("NodeRemoved", answer)
-                .line(id, " removed  voters " + answer.voters(), "  tolerates " + answer.tolerates())
+        invocation.print(CommandReport.of("NodeRemoved", response)
+                .line(id, " removed  voters " + response.voters(), "  tolerates " + response.tolerates())
                 .name(id));
         return ExitCode.OK;
     }
 
-    private void requireFit() {
+    private void validateOptions() {
         if (deleteData && !wipe) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -103,12 +103,13 @@ public class RemoveCommand extends CtlCommand {
         List<String> remarks = new ArrayList<>();
         status.node(id).filter(NodeStatus::isVoter).ifPresent(node -> {
             MemberChangePlanner.requireQuorum(status, node);
-            remarks.add(MemberChangePlanner.votersWith(status, -1));
+            remarks.add(MemberChangePlanner.describeQuorumChange(status, -1));
         });
-        LeavingNode departure = new MemberChangePlanner(invocation, status).departure(id, true, deleteData, remarks);
-        MemberChange wanted =
-                new MemberChange(status.name(), status.clusterId(), List.of(), List.of(departure), remarks);
-        return new MemberChangeOperation(invocation).carryOutAndWipe(wanted, change);
+        LeavingNode leavingNode =
+                new MemberChangePlanner(invocation, status).planRemoval(id, true, deleteData, remarks);
+        MemberChange requested =
+                new MemberChange(status.name(), status.clusterId(), List.of(), List.of(leavingNode), remarks);
+        return new MemberChangeOperation(invocation).executeAndWipe(requested, change);
     }
 
     private Plan plan(Invocation invocation, ClusterStatus status, NodeStatus node) {
@@ -120,7 +121,7 @@ public class RemoveCommand extends CtlCommand {
         steps.add("remove " + id + " (" + node.role() + ", " + node.state() + ") from the Raft configuration");
         steps.add("record the removal so that the node does not rejoin automatically");
         if (node.isVoter()) {
-            consequences.add(MemberChangePlanner.votersWith(status, -1));
+            consequences.add(MemberChangePlanner.describeQuorumChange(status, -1));
         }
         consequences.add("the node's process and data are left in place");
         if (acceptDataLoss != null) {

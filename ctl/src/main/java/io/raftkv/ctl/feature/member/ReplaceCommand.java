@@ -68,16 +68,17 @@ public final class ReplaceCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) throws IOException {
-        requireFit();
-        ClusterStatus status = invocation.survey().take();
+        validateOptions();
+        ClusterStatus status = invocation.survey().collect();
         MemberChangePlanner planner = new MemberChangePlanner(invocation, status);
         List<String> remarks = new ArrayList<>();
-        MemberChange wanted = newId == null ? comeback(status, planner, remarks) : exchange(status, planner, remarks);
+        MemberChange requested =
+                newId == null ? planRebuild(status, planner, remarks) : planReplacement(status, planner, remarks);
         MemberChangeOperation kind = new MemberChangeOperation(invocation);
-        return wipe ? kind.carryOutAndWipe(wanted, change) : kind.carryOut(wanted, change);
+        return wipe ? kind.executeAndWipe(requested, change) : kind.execute(requested, change);
     }
 
-    private void requireFit() {
+    private void validateOptions() {
         if (newId != null && host == null) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -99,33 +100,33 @@ public final class ReplaceCommand extends CtlCommand {
         }
     }
 
-    private MemberChange comeback(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+    private MemberChange planRebuild(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
-        JoiningNode arrival = planner.comeback(id);
-        boolean votes = status.node(id).filter(NodeStatus::isVoter).isPresent();
+        JoiningNode joiningNode = planner.planRejoin(id);
+        boolean voter = status.node(id).filter(NodeStatus::isVoter).isPresent();
         remarks.add(
-                votes
+                voter
                         ? "until " + id + " has caught up, the cluster has " + (status.voters() - 1)
-                                + " voters, of which " + new Quorum(status.voters() - 1).tolerates()
+                                + " voters, of which " + new Quorum(status.voters() - 1).faultTolerance()
                                 + " may fail"
                         : id + " is not a voter now, so quorum is not affected");
         remarks.add(
-                arrival.aside() == null
+                joiningNode.aside() == null
                         ? "there is no data on its disk"
-                        : "its old data is kept in " + arrival.aside());
-        return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(), remarks);
+                        : "its old data is kept in " + joiningNode.aside());
+        return new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(), remarks);
     }
 
-    private MemberChange exchange(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
+    private MemberChange planReplacement(ClusterStatus status, MemberChangePlanner planner, List<String> remarks)
             throws IOException {
         NodeStatus old = MemberChangePlanner.member(status, id);
         boolean nonvoter = !old.isVoter() && !old.isChanging();
         String address = NewHostOptions.raftAddress(host);
         NodeEntry entry = machine.entry(newId, address, http);
-        JoiningNode arrival = planner.newcomer(entry, address, nonvoter, machine.agent());
+        JoiningNode joiningNode = planner.planJoin(entry, address, nonvoter, machine.agentPackage());
         remarks.add(newId + " joins before " + id
                 + " leaves, so the cluster never tolerates fewer failures than it does now");
-        LeavingNode departure = planner.departure(id, wipe, false, remarks);
-        return new MemberChange(status.name(), status.clusterId(), List.of(arrival), List.of(departure), remarks);
+        LeavingNode leavingNode = planner.planRemoval(id, wipe, false, remarks);
+        return new MemberChange(status.name(), status.clusterId(), List.of(joiningNode), List.of(leavingNode), remarks);
     }
 }

@@ -36,39 +36,39 @@ final class SecureBootstrapSteps {
         this.certificates = invocation.certificates(change.cluster());
     }
 
-    Step authority() {
+    Step caStep() {
         return new CreateCaStep("make the CA of " + change.cluster() + ", unless there is one", certificates);
     }
 
     /** Once the package is installed everywhere, and before any configuration names them. */
-    List<Step> credentials() {
+    List<Step> credentialSteps() {
         List<Step> steps = new ArrayList<>();
-        change.arrivals().forEach(arrival -> steps.add(new CertificateStep(arrival)));
-        steps.add(JwtSecret.forAll(invocation.hosts(), change.places()));
+        change.arrivals().forEach(joiningNode -> steps.add(new CertificateStep(joiningNode)));
+        steps.add(JwtSecret.distributionStep(invocation.hosts(), change.joiningEntries()));
         return steps;
     }
 
     /** Once the cluster serves. */
-    Step login() {
+    Step loginStep() {
         return new LoginStep(
                 "store an administrator's token for you in the context",
                 invocation,
-                change.come().get(0));
+                change.joiningIds().get(0));
     }
 
     /** Takes away what only the proofs needed. */
-    void tidy() {
-        change.arrivals().forEach(arrival -> new CertificateStep(arrival).tidy());
+    void cleanUp() {
+        change.arrivals().forEach(joiningNode -> new CertificateStep(joiningNode).cleanUp());
     }
 
     private record CreateCaStep(String name, ClusterCertificates certificates) implements Step {
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return certificates.hasAuthority();
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             certificates.ensureAuthority();
         }
 
@@ -84,7 +84,7 @@ final class SecureBootstrapSteps {
      */
     private final class CertificateStep implements Step {
         /** Before each script: the directory for what was there, and then the two files. */
-        private static final String PLACES = "set -eu; aside=$1; own=$2; shift\n";
+        private static final String PREAMBLE = "set -eu; aside=$1; own=$2; shift\n";
 
         private static final String SET_ASIDE = """
                 if [ ! -d "$aside" ]; then
@@ -102,7 +102,7 @@ final class SecureBootstrapSteps {
                 [ -d "$aside" ] && [ -f "$own" ] && [ ! -L "$own" ] && ! cmp -s -- "$own" "$aside/${own##*/}"
                 """;
 
-        private static final String TAKE_BACK = """
+        private static final String ROLL_BACK = """
                 if [ -d "$aside" ]; then
                     rm -f -- "$@"
                     cp -a -- "$aside"/* "${own%/*}" 2>/dev/null || [ -z "$(ls -A -- "$aside")" ]
@@ -112,16 +112,16 @@ final class SecureBootstrapSteps {
                 rm -rf -- "$aside.part"
                 """;
 
-        private static final String TIDY = """
+        private static final String CLEAN_UP = """
                 [ ! -d "$aside" ] || rmdir --ignore-fail-on-non-empty -- "$aside"
                 """;
 
-        private final JoiningNode arrival;
+        private final JoiningNode joiningNode;
         private final NodeEntry node;
 
-        CertificateStep(JoiningNode arrival) {
-            this.arrival = arrival;
-            this.node = arrival.place().entry();
+        CertificateStep(JoiningNode joiningNode) {
+            this.joiningNode = joiningNode;
+            this.node = joiningNode.place().entry();
         }
 
         @Override
@@ -130,51 +130,57 @@ final class SecureBootstrapSteps {
         }
 
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return host().run(command(IS_NEW, "check the certificate")).isSuccess();
         }
 
         /** A machine that had no Java could not run the package before it was installed. */
         @Override
         public void requireReady() {
-            if (arrival.instance() == null) {
-                InitialAccess.requireClosable(
+            if (joiningNode.instance() == null) {
+                InitialAccess.requireSecurable(
                         invocation
                                 .hosts()
                                 .service(node)
                                 .software()
-                                .examine(arrival.outfit().mark())
+                                .inspect(joiningNode.outfit().mark())
                                 .program(),
                         "raftkvctl op abort " + operation + "; then use a newer package or --access unsecured");
             }
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             host().require(command(SET_ASIDE, "set the previous certificates aside"));
-            certificates.give(node, change.closed().names());
+            certificates.issue(node, change.closed().names());
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            host().require(command(TAKE_BACK, "roll back the certificate"));
+            host().require(command(ROLL_BACK, "roll back the certificate"));
             return UndoResult.UNDONE;
         }
 
-        void tidy() {
-            host().require(command(TIDY, "clean up the certificates"));
+        void cleanUp() {
+            host().require(command(CLEAN_UP, "clean up the certificates"));
         }
 
         private Host host() {
             return invocation.hosts().host(node);
         }
 
-        /** @param what it does, for messages */
-        private HostCommand command(String script, String what) {
-            String own = certificates.nodeFile(node);
-            Path aside = Path.of(own).resolveSibling("before-" + operation);
+        /** @param description it does, for messages */
+        private HostCommand command(String script, String description) {
+            String nodeFile = certificates.nodeFile(node);
+            Path aside = Path.of(nodeFile).resolveSibling("before-" + operation);
             return host().privileged(
-                            "sh", "-c", PLACES + script, what, aside.toString(), own, certificates.caFile(node));
+                            "sh",
+                            "-c",
+                            PREAMBLE + script,
+                            description,
+                            aside.toString(),
+                            nodeFile,
+                            certificates.caFile(node));
         }
     }
 
@@ -182,7 +188,7 @@ final class SecureBootstrapSteps {
     private record LoginStep(String name, Invocation invocation, String node) implements Step {
         /** With the context's own token, whichever one this command was given. */
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             Context context = invocation.context();
             Optional<String> token = context.tokenFile().filter(Files::exists).map(GlobalOptions::readToken);
             if (token.isEmpty()) {
@@ -190,15 +196,15 @@ final class SecureBootstrapSteps {
             }
             try (AgentClient agents = AgentClient.of(context, token, invocation.timeout())) {
                 return agents.whoAmI().isAdministrator();
-            } catch (CtlException notTaken) {
+            } catch (CtlException rejected) {
                 return false;
             }
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            invocation.login().throughHostOf(NodeArgument.entry(invocation.context(), node));
-            invocation.readContextAgain();
+        public void execute(ProgressListener listener) throws IOException {
+            invocation.login().viaHost(NodeArgument.entry(invocation.context(), node));
+            invocation.reloadContext();
         }
 
         /** The token ends with the data of the cluster, and the context that names it is removed. */

@@ -118,9 +118,9 @@ public final class MonitorCommand extends GroupCommand {
             PrometheusEndpoint server = PrometheusOptions.server(
                             invocation, isGiven("--prometheus") ? prometheus : null, loginFile)
                     .orElseGet(() -> new PrometheusEndpoint(prometheus, Optional.ofNullable(loginFile)));
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             List<String> problems = new ArrayList<>();
-            List<String> alerts = MonitoringFiles.alerts();
+            List<String> alerts = MonitoringFiles.alertNames();
             String url;
             try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
                 url = client.url();
@@ -165,7 +165,8 @@ public final class MonitorCommand extends GroupCommand {
                             + target.get().path("lastError").asText());
                 } else if (target.get().path("labels").path("cluster").isMissingNode()) {
                     problems.add("the target " + node.id() + " has no label 'cluster', which the alerts need");
-                } else if (isOverlooked(target.get().path("labels").path("job").asText(), rules)) {
+                } else if (isUnmatchedJob(
+                        target.get().path("labels").path("job").asText(), rules)) {
                     problems.add("the target " + node.id() + " has a job name that the alert rules do not match: "
                             + target.get().path("labels").path("job").asText());
                 }
@@ -173,16 +174,17 @@ public final class MonitorCommand extends GroupCommand {
         }
 
         /** Some alerts notice what sends no metrics at all, and know it by its job only. */
-        private static boolean isOverlooked(String job, List<JsonNode> rules) {
-            List<String> choosing = rules.stream()
+        private static boolean isUnmatchedJob(String job, List<JsonNode> rules) {
+            List<String> jobQueries = rules.stream()
                     .map(rule -> rule.path("query").asText())
                     .filter(query -> query.contains("job="))
                     .toList();
-            return !choosing.isEmpty() && choosing.stream().noneMatch(query -> query.contains("job=\"" + job + "\""));
+            return !jobQueries.isEmpty()
+                    && jobQueries.stream().noneMatch(query -> query.contains("job=\"" + job + "\""));
         }
 
-        private static void compareAlerts(List<String> wanted, List<JsonNode> rules, List<String> problems) {
-            for (String name : wanted) {
+        private static void compareAlerts(List<String> expected, List<JsonNode> rules, List<String> problems) {
+            for (String name : expected) {
                 Optional<JsonNode> rule = rules.stream()
                         .filter(each -> Objects.equals(each.path("name").asText(), name))
                         .findFirst();

@@ -48,11 +48,11 @@ final class MonitoringFiles {
                 .replace(TARGETS, targets)
                 .replace("cluster: 'prod'  ", "cluster: '" + context.name() + "'  ");
         return agents.get(0).secure()
-                ? text.replaceFirst("    metrics_path: '/metrics'\n", "$0" + secure(context.tls()))
+                ? text.replaceFirst("    metrics_path: '/metrics'\n", "$0" + tlsConfig(context.tls()))
                 : text;
     }
 
-    private static String secure(ClientTlsFiles tls) {
+    private static String tlsConfig(ClientTlsFiles tls) {
         StringBuilder lines = new StringBuilder("    scheme: 'https'\n");
         if (!tls.equals(ClientTlsFiles.NONE)) {
             lines.append("    tls_config:              # files on the machine that runs Prometheus\n");
@@ -70,7 +70,7 @@ final class MonitoringFiles {
     }
 
     /** Names of all alerts that there should be. */
-    static List<String> alerts() {
+    static List<String> alertNames() {
         return RULES.stream()
                 .map(name -> (Map<?, ?>) new Yaml().load(read(name)))
                 .flatMap(file -> ((List<?>) file.get("groups")).stream())

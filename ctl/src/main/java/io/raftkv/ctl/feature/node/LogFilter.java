@@ -9,11 +9,13 @@ import java.util.function.Consumer;
 /** The lines of a log that somebody wants: those of a query, from a level on. The limit counts only what is shown. */
 record LogFilter(LogQuery query, LogFilterLevel level) {
     /** By this factor more lines are read if too few of them had the level. */
-    private static final int FURTHER = 8;
+    private static final int GROWTH_FACTOR = 8;
 
     /** A line without a level is always shown: it may be the only one that tells of a crash. */
     private boolean includes(String line) {
-        return LogFilterLevel.of(line).map(own -> own.compareTo(level) <= 0).orElse(true);
+        return LogFilterLevel.ofLine(line)
+                .map(lineLevel -> lineLevel.compareTo(level) <= 0)
+                .orElse(true);
     }
 
     /** @param lines hears each line, oldest first */
@@ -27,21 +29,21 @@ record LogFilter(LogQuery query, LogFilterLevel level) {
             return;
         }
         // A log counts its newest lines from its end, not from --until.
-        int asked = query.until().isPresent() ? LogQuery.ALL : query.linesMax();
+        int requested = query.until().isPresent() ? LogQuery.ALL : query.linesMax();
         while (true) {
             Deque<String> newest = new ArrayDeque<>();
             int[] read = {0};
-            service.log(new LogQuery(query.since(), query.until(), asked, false), line -> {
+            service.log(new LogQuery(query.since(), query.until(), requested, false), line -> {
                 read[0]++;
                 if (includes(line) && newest.add(line) && newest.size() > query.linesMax()) {
                     newest.remove();
                 }
             });
-            if (newest.size() == query.linesMax() || read[0] < asked || asked == LogQuery.ALL) {
+            if (newest.size() == query.linesMax() || read[0] < requested || requested == LogQuery.ALL) {
                 newest.forEach(lines);
                 return;
             }
-            asked = Math.min(LogQuery.ALL, asked * FURTHER);
+            requested = Math.min(LogQuery.ALL, requested * GROWTH_FACTOR);
         }
     }
 }

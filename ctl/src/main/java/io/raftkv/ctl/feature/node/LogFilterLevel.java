@@ -25,7 +25,7 @@ enum LogFilterLevel {
     private static final Pattern LIBRARY = Pattern.compile(
             "log|BoltRaftRpcFactory|LocalSnapshotStorage|AbstractClientService|Replicator|ReplicatorGroupImpl|NodeImpl|ThreadId");
 
-    static LogFilterLevel named(String name) {
+    static LogFilterLevel parse(String name) {
         return switch (name.strip().toLowerCase(Locale.ROOT)) {
             case "error", "err" -> ERROR;
             case "warn", "warning" -> WARN;
@@ -41,15 +41,15 @@ enum LogFilterLevel {
     }
 
     /** Empty for a line that is not the agent's: one of systemd, or of the JVM. */
-    static Optional<LogFilterLevel> of(String line) {
+    static Optional<LogFilterLevel> ofLine(String line) {
         Matcher text = TEXT.matcher(line);
         Matcher json = JSON.matcher(line);
         boolean isText = text.find();
         if (json.find() && (!isText || json.start() < text.start())) {
-            return Optional.of(json.group("logger").startsWith("io.raftkv") ? named(json.group("level")) : LIB);
+            return Optional.of(json.group("logger").startsWith("io.raftkv") ? parse(json.group("level")) : LIB);
         }
         return isText
-                ? Optional.of(LIBRARY.matcher(text.group("logger")).matches() ? LIB : named(text.group("level")))
+                ? Optional.of(LIBRARY.matcher(text.group("logger")).matches() ? LIB : parse(text.group("level")))
                 : Optional.empty();
     }
 }

@@ -25,19 +25,19 @@ import java.util.regex.Pattern;
  * the machines. Holds few lines at a time, however long the logs are.
  */
 final class LogMerger {
-    private static final int LINES_AHEAD_MAX = 1_000;
+    private static final int READ_AHEAD_LINES = 1_000;
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d";
     /** As the journal writes the distance to UTC. */
-    private static final Pattern COLONLESS = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
+    private static final Pattern OFFSET_WITHOUT_COLON = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
 
-    private static final Pattern AGENTS_TIME = Pattern.compile(TIME + "\\.\\d+Z");
-    private static final Pattern JOURNALS_SECOND = Pattern.compile(TIME + "(?:Z|[+-]\\d\\d:?\\d\\d)");
+    private static final Pattern AGENT_TIMESTAMP = Pattern.compile(TIME + "\\.\\d+Z");
+    private static final Pattern JOURNAL_TIMESTAMP = Pattern.compile(TIME + "(?:Z|[+-]\\d\\d:?\\d\\d)");
 
     /** What a node's thread has read: a line, or that there are no more, and why. */
     private record ReadResult(NodeLogLine line, Instant time, CtlException failure) {}
 
     private static final class Source {
-        private final BlockingQueue<ReadResult> ahead = new LinkedBlockingQueue<>(LINES_AHEAD_MAX);
+        private final BlockingQueue<ReadResult> buffer = new LinkedBlockingQueue<>(READ_AHEAD_LINES);
         private Instant last = Instant.MIN;
         private Optional<Instant> second = Optional.empty();
         private ReadResult next;
@@ -48,8 +48,8 @@ final class LogMerger {
          */
         Instant time(String line) {
             Optional<Instant> before = second;
-            second = find(JOURNALS_SECOND, line);
-            last = find(AGENTS_TIME, line)
+            second = find(JOURNAL_TIMESTAMP, line);
+            last = find(AGENT_TIMESTAMP, line)
                     .or(() -> second.filter(now -> !Optional.of(now).equals(before)))
                     .filter(last::isBefore)
                     .orElse(last);
@@ -58,15 +58,15 @@ final class LogMerger {
 
         /** Nothing for what only looks like a time, such as a 13th month in a key that is logged. */
         private static Optional<Instant> find(Pattern time, String line) {
-            Matcher found = time.matcher(line);
-            if (!found.find()) {
+            Matcher matcher = time.matcher(line);
+            if (!matcher.find()) {
                 return Optional.empty();
             }
             try {
-                return Optional.of(
-                        OffsetDateTime.parse(COLONLESS.matcher(found.group()).replaceFirst("$1:$2"))
-                                .toInstant());
-            } catch (DateTimeParseException noTime) {
+                return Optional.of(OffsetDateTime.parse(
+                                OFFSET_WITHOUT_COLON.matcher(matcher.group()).replaceFirst("$1:$2"))
+                        .toInstant());
+            } catch (DateTimeParseException invalid) {
                 return Optional.empty();
             }
         }
@@ -79,20 +79,20 @@ final class LogMerger {
      * @return why nodes were left out, if any were
      */
     static List<CtlException> read(
-            Invocation invocation, List<NodeEntry> nodes, LogFilter wanted, Consumer<NodeLogLine> lines) {
+            Invocation invocation, List<NodeEntry> nodes, LogFilter filter, Consumer<NodeLogLine> lines) {
         List<Source> sources = new ArrayList<>();
-        Source together = new Source();
+        Source shared = new Source();
         List<Thread> threads = new ArrayList<>();
         for (NodeEntry node : nodes) {
-            Source source = wanted.query().follow() ? together : new Source();
+            Source source = filter.query().follow() ? shared : new Source();
             sources.add(source);
             HostService service = invocation.hosts().service(node);
-            Thread thread = DaemonThreads.of("log of " + node.id(), () -> read(node.id(), service, wanted, source));
+            Thread thread = DaemonThreads.create("log of " + node.id(), () -> read(node.id(), service, filter, source));
             threads.add(thread);
             thread.start();
         }
         try {
-            return wanted.query().follow() ? asTheyCome(together, nodes.size(), lines) : byTime(sources, lines);
+            return filter.query().follow() ? mergeByArrival(shared, nodes.size(), lines) : mergeByTime(sources, lines);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();
@@ -101,10 +101,10 @@ final class LogMerger {
         }
     }
 
-    private static void read(String node, HostService service, LogFilter wanted, Source source) {
+    private static void read(String node, HostService service, LogFilter filter, Source source) {
         CtlException failure = null;
         try {
-            wanted.read(service, line -> {
+            filter.read(service, line -> {
                 put(source, new ReadResult(new NodeLogLine(node, line), source.time(line), null));
             });
         } catch (CtlException e) {
@@ -115,25 +115,25 @@ final class LogMerger {
 
     private static void put(Source source, ReadResult read) {
         try {
-            source.ahead.put(read);
-        } catch (InterruptedException nobodyReads) {
+            source.buffer.put(read);
+        } catch (InterruptedException canceled) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static List<CtlException> byTime(List<Source> sources, Consumer<NodeLogLine> lines)
+    private static List<CtlException> mergeByTime(List<Source> sources, Consumer<NodeLogLine> lines)
             throws InterruptedException {
         List<CtlException> failures = new ArrayList<>();
         PriorityQueue<Source> order = new PriorityQueue<>(Comparator.comparing(source -> source.next.time()));
         for (Source source : sources) {
-            source.next = source.ahead.take();
+            source.next = source.buffer.take();
             order.add(source);
         }
         while (!order.isEmpty()) {
             Source earliest = order.remove();
             if (earliest.next.line() != null) {
                 lines.accept(earliest.next.line());
-                earliest.next = earliest.ahead.take();
+                earliest.next = earliest.buffer.take();
                 order.add(earliest);
             } else if (earliest.next.failure() != null) {
                 failures.add(earliest.next.failure());
@@ -142,11 +142,11 @@ final class LogMerger {
         return failures;
     }
 
-    private static List<CtlException> asTheyCome(Source together, int nodes, Consumer<NodeLogLine> lines)
+    private static List<CtlException> mergeByArrival(Source shared, int nodes, Consumer<NodeLogLine> lines)
             throws InterruptedException {
         List<CtlException> failures = new ArrayList<>();
         for (int open = nodes; open > 0; ) {
-            ReadResult read = together.ahead.take();
+            ReadResult read = shared.buffer.take();
             if (read.line() != null) {
                 lines.accept(read.line());
             } else {

@@ -36,7 +36,7 @@ final class NodeDescribeCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         NodeEntry entry = node.entry(invocation);
-        NodeStatus clusterStatus = invocation.survey().take().node(node.id()).orElseThrow(); // the inventory has it
+        NodeStatus nodeStatus = invocation.survey().collect().node(node.id()).orElseThrow(); // the inventory has it
         Optional<ServiceStatus> status = Optional.empty();
         String problem = null;
         try {
@@ -44,69 +44,65 @@ final class NodeDescribeCommand extends CtlCommand {
         } catch (CtlException e) {
             problem = e.getMessage();
             invocation.warn(problem);
-            e.remedy().ifPresent(remedy -> invocation.say("  try: " + remedy));
+            e.remedy().ifPresent(remedy -> invocation.info("  try: " + remedy));
         }
-        invocation.print(report(entry, clusterStatus, status, problem));
+        invocation.print(report(entry, nodeStatus, status, problem));
         return problem == null ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
     private static CommandReport report(
-            NodeEntry entry, NodeStatus clusterStatus, Optional<ServiceStatus> status, String problem) {
+            NodeEntry entry, NodeStatus nodeStatus, Optional<ServiceStatus> status, String problem) {
         ServiceView process = status.map(
-                        each -> new ServiceView(each.state().word(), each.pid().orElse(null), each.detail()))
+                        each -> new ServiceView(each.state().label(), each.pid().orElse(null), each.detail()))
                 .orElse(null);
         String host = NodeListCommand.host(entry);
         CommandReport report = CommandReport.of(
                         "Node",
                         new Description(
-                                clusterStatus,
+                                nodeStatus,
                                 host,
                                 entry.serviceName(),
                                 entry.dataDirectory().toString(),
                                 process,
                                 problem))
-                .line("node      ", clusterStatus.id())
+                .line("node      ", nodeStatus.id())
                 .line(
                         "role      ",
-                        clusterStatus.role(),
-                        clusterStatus.suffrage() == null ? "" : "  " + clusterStatus.suffrage())
-                .line("state     ", clusterStatus.state(), reasons(clusterStatus))
-                .line("version   ", shown(clusterStatus.version()))
-                .line("applied   ", shown(clusterStatus.appliedIndex()), "  lag ", shown(clusterStatus.lag()))
-                .line(
-                        "keys      ",
-                        shown(clusterStatus.keyCount()),
-                        "  snapshot ",
-                        shown(clusterStatus.snapshotIndex()))
-                .line("log       ", clusterStatus.walBytes() == null ? "-" : HumanSize.of(clusterStatus.walBytes()))
-                .line("uptime    ", uptime(clusterStatus))
-                .line("http      ", shown(clusterStatus.http()))
-                .line("raft      ", shown(clusterStatus.address()))
-                .line("host      ", shown(host), entry.sudo() ? "  with sudo" : "")
-                .line("service   ", entry.serviceName(), "  ", words(process))
+                        nodeStatus.role(),
+                        nodeStatus.suffrage() == null ? "" : "  " + nodeStatus.suffrage())
+                .line("state     ", nodeStatus.state(), reasons(nodeStatus))
+                .line("version   ", orDash(nodeStatus.version()))
+                .line("applied   ", orDash(nodeStatus.appliedIndex()), "  lag ", orDash(nodeStatus.lag()))
+                .line("keys      ", orDash(nodeStatus.keyCount()), "  snapshot ", orDash(nodeStatus.snapshotIndex()))
+                .line("log       ", nodeStatus.walBytes() == null ? "-" : HumanSize.format(nodeStatus.walBytes()))
+                .line("uptime    ", uptime(nodeStatus))
+                .line("http      ", orDash(nodeStatus.http()))
+                .line("raft      ", orDash(nodeStatus.address()))
+                .line("host      ", orDash(host), entry.sudo() ? "  with sudo" : "")
+                .line("service   ", entry.serviceName(), "  ", describe(process))
                 .line("data      ", entry.dataDirectory())
-                .name(clusterStatus.id());
+                .name(nodeStatus.id());
         return report;
     }
 
-    private static String words(ServiceView process) {
+    private static String describe(ServiceView process) {
         if (process == null) {
             return "not known";
         }
         return process.state() + ", " + process.detail() + (process.pid() == null ? "" : ", pid " + process.pid());
     }
 
-    private static String reasons(NodeStatus clusterStatus) {
-        return clusterStatus.reasons().isEmpty() ? "" : ": " + String.join("; ", clusterStatus.reasons());
+    private static String reasons(NodeStatus nodeStatus) {
+        return nodeStatus.reasons().isEmpty() ? "" : ": " + String.join("; ", nodeStatus.reasons());
     }
 
-    private static String uptime(NodeStatus clusterStatus) {
-        return clusterStatus.uptimeSeconds() == null
+    private static String uptime(NodeStatus nodeStatus) {
+        return nodeStatus.uptimeSeconds() == null
                 ? "-"
-                : HumanDuration.of(Duration.ofSeconds(clusterStatus.uptimeSeconds()));
+                : HumanDuration.format(Duration.ofSeconds(nodeStatus.uptimeSeconds()));
     }
 
-    private static Object shown(Object value) {
+    private static Object orDash(Object value) {
         return value == null ? "-" : value;
     }
 }

@@ -57,44 +57,45 @@ final class NodeDrainCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.REFUSED, id + " is down, so there is nothing to drain", "raftkvctl node start " + id);
         }
-        Optional<String> refusal = refusal(clusterStatus);
-        if (refusal.isPresent() && !acceptOutage) {
-            throw new CtlException(ExitCode.REFUSED, refusal.get(), "to drain it anyway: --accept-outage");
+        Optional<String> outageReason = outageReason(clusterStatus);
+        if (outageReason.isPresent() && !acceptOutage) {
+            throw new CtlException(ExitCode.REFUSED, outageReason.get(), "to drain it anyway: --accept-outage");
         }
         Confirmation confirmation = new Confirmation(invocation, change);
-        Plan plan = plan(invocation, clusterStatus, refusal);
-        boolean permitted = refusal.isPresent() ? confirmation.permits(plan) : confirmation.permitsEveryday(plan);
+        Plan plan = plan(invocation, clusterStatus, outageReason);
+        boolean permitted =
+                outageReason.isPresent() ? confirmation.confirm(plan) : confirmation.confirmIfProtected(plan);
         if (!permitted) {
             return ExitCode.OK;
         }
         if (node.isDraining()) {
-            invocation.say(id + " is already drained, or is being drained");
+            invocation.info(id + " is already drained, or is being drained");
         }
-        invocation.print(report(drain(invocation, cluster, refusal.isPresent())));
+        invocation.print(report(drain(invocation, cluster, outageReason.isPresent())));
         return ExitCode.OK;
     }
 
     private DrainResponse drain(Invocation invocation, Cluster cluster, boolean outage) {
         NodeDrain drain = new NodeDrain(cluster, id, Set.of());
-        String what = "drain " + id + " of " + invocation.context().name();
-        try (InterruptHook ignored = InterruptHook.tell(
+        String description = "drain " + id + " of " + invocation.context().name();
+        try (InterruptHook ignored = InterruptHook.withMessage(
                         invocation.output(),
                         () -> "interrupted; " + id + " may remain drained until you run raftkvctl node undrain " + id);
-                ProgressBar progress = invocation.output().waiting(what)) {
+                ProgressBar progress = invocation.output().waiting(description)) {
             if (outage) { // perhaps there is nobody to give a lease
                 return drain.run(progress::note);
             }
-            try (HeldLease held = HeldLease.take(invocation.client(), "node " + what)) {
-                invocation.workUnder(held);
+            try (HeldLease held = HeldLease.take(invocation.client(), "node " + description)) {
+                invocation.useLease(held);
                 return drain.run(progress::note);
             } finally {
-                invocation.workWithoutLease();
+                invocation.clearLease();
             }
         }
     }
 
     /** What a drain of it would cost, when that is all that the cluster has. */
-    private Optional<String> refusal(ClusterStatus clusterStatus) {
+    private Optional<String> outageReason(ClusterStatus clusterStatus) {
         long serving = serving(clusterStatus);
         if (!clusterStatus.hasLeader()) {
             return Optional.of("there is no leader, so no other node could serve clients");
@@ -103,7 +104,7 @@ final class NodeDrainCommand extends CtlCommand {
             return Optional.of("no other node serves clients");
         }
         boolean leads = clusterStatus.leader().equals(id);
-        return leads && QuorumSafetyCheck.isAlone(clusterStatus, id)
+        return leads && QuorumSafetyCheck.hasNoSuccessor(clusterStatus, id)
                 ? Optional.of("no other voter can become leader: " + id
                         + " would remain the leader, and no client could write")
                 : Optional.empty();
@@ -115,15 +116,15 @@ final class NodeDrainCommand extends CtlCommand {
                 .count();
     }
 
-    private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> refusal) {
+    private Plan plan(Invocation invocation, ClusterStatus clusterStatus, Optional<String> outageReason) {
         List<String> steps = new ArrayList<>();
-        if (clusterStatus.leader().equals(id) && !QuorumSafetyCheck.isAlone(clusterStatus, id)) {
+        if (clusterStatus.leader().equals(id) && !QuorumSafetyCheck.hasNoSuccessor(clusterStatus, id)) {
             steps.add("transfer leadership to another voter");
         }
         steps.add(id + ": reject new requests from clients");
         steps.add("wait for the requests in progress to finish");
         List<String> consequences = new ArrayList<>();
-        refusal.ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
+        outageReason.ifPresent(reason -> consequences.add("OUTAGE ACCEPTED: " + reason));
         consequences.add("the node still votes and stores data; it serves clients again after raftkvctl node undrain "
                 + id + " or a restart");
         consequences.add("nodes that will serve clients: " + serving(clusterStatus) + " of "
@@ -134,9 +135,9 @@ final class NodeDrainCommand extends CtlCommand {
         return new Plan("Drain " + id + " of " + invocation.context().name(), steps, consequences);
     }
 
-    private static CommandReport report(DrainResponse answer) {
-        return CommandReport.of("NodeDrain", answer)
-                .line(answer.nodeId(), "  ", answer.status(), "  ", NodeDrain.remaining(answer))
-                .name(answer.nodeId());
+    private static CommandReport report(DrainResponse response) {
+        return CommandReport.of("NodeDrain", response)
+                .line(response.nodeId(), "  ", response.status(), "  ", NodeDrain.describeRemaining(response))
+                .name(response.nodeId());
     }
 }

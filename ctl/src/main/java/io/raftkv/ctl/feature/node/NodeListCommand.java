@@ -31,7 +31,7 @@ final class NodeListCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         Context context = invocation.context();
-        List<Row> rows = invocation.survey().take().nodes().stream()
+        List<Row> rows = invocation.survey().collect().nodes().stream()
                 .map(node -> row(node, context.node(node.id())))
                 .toList();
         Table table = Table.of(
@@ -43,8 +43,8 @@ final class NodeListCommand extends CtlCommand {
                 Column.left("HOST"),
                 Column.left("SERVICE"),
                 Column.left("HTTP"));
-        CommandReport report =
-                CommandReport.of("NodeInventory", new Rows(rows)).table(table.sparing("SERVICE", "HTTP", "LAG"));
+        CommandReport report = CommandReport.of("NodeInventory", new Rows(rows))
+                .table(table.withOptionalColumns("SERVICE", "HTTP", "LAG"));
         for (Row row : rows) {
             table.row(
                     row.id(), row.role(), row.state(), row.version(), row.lag(), row.host(), row.service(), row.http());

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         footer = {"raftkvctl node logs node2 --follow", "raftkvctl node logs --since 1h --level warn"})
 final class NodeLogsCommand extends CtlCommand {
     /** How far back from --until lines are looked for, without --since. */
-    private static final Duration BEFORE_UNTIL = Duration.ofHours(24);
+    private static final Duration DEFAULT_LOOKBACK = Duration.ofHours(24);
 
     @Parameters(arity = "0..*", paramLabel = "ID", description = "Node IDs (default: all nodes).")
     private List<String> ids = List.of();
@@ -51,7 +51,7 @@ final class NodeLogsCommand extends CtlCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Show only lines since this time: " + TimeRange.FORMS + ".")
+            description = "Show only lines since this time: " + TimeRange.FORMATS_HELP + ".")
     private String since;
 
     @Option(
@@ -77,11 +77,11 @@ final class NodeLogsCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         LogQuery query = query();
-        LogFilter wanted = new LogFilter(query, LogFilterLevel.named(level));
+        LogFilter filter = new LogFilter(query, LogFilterLevel.parse(level));
         List<NodeEntry> nodes = nodes(invocation.context());
         if (nodes.size() == 1) {
             NodeEntry node = nodes.get(0);
-            wanted.read(
+            filter.read(
                     invocation.hosts().service(node),
                     line -> print(invocation.output(), new NodeLogLine(node.id(), line), ""));
             return ExitCode.OK;
@@ -89,7 +89,7 @@ final class NodeLogsCommand extends CtlCommand {
         int width = nodes.stream().mapToInt(node -> node.id().length()).max().orElse(0);
         Deque<NodeLogLine> newest = new ArrayDeque<>();
         boolean all = query.follow() || query.linesMax() == LogQuery.ALL;
-        List<CtlException> failures = LogMerger.read(invocation, nodes, wanted, line -> {
+        List<CtlException> failures = LogMerger.read(invocation, nodes, filter, line -> {
             if (all) {
                 print(invocation.output(), line, prefix(line, width));
             } else {
@@ -122,9 +122,10 @@ final class NodeLogsCommand extends CtlCommand {
 
     private static void print(Output output, NodeLogLine line, String prefix) {
         if (output.format() == OutputFormat.JSON || output.format() == OutputFormat.YAML) {
-            output.printNext(CommandReport.of("LogLine", new Line(line.node(), line.text())));
+            output.printRefreshed(CommandReport.of("LogLine", new Line(line.node(), line.text())));
         } else {
-            output.raw((prefix + TerminalEscaper.ofMessage(line.text()) + "\n").getBytes(StandardCharsets.UTF_8));
+            output.writeRaw(
+                    (prefix + TerminalEscaper.escapeMessage(line.text()) + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -142,10 +143,10 @@ final class NodeLogsCommand extends CtlCommand {
             Optional<Instant> start = Optional.ofNullable(since).map(text -> TimeRange.start(text, now, zone));
             return new LogQuery(start.map(time -> Duration.between(time, now)), linesMax, follow);
         }
-        TimeRange stretch = TimeRange.parse(since, until, BEFORE_UNTIL, now, zone);
+        TimeRange timeRange = TimeRange.parse(since, until, DEFAULT_LOOKBACK, now, zone);
         return new LogQuery(
-                Optional.of(Duration.between(stretch.since(), now)),
-                Optional.of(Duration.between(stretch.until(), now)),
+                Optional.of(Duration.between(timeRange.since(), now)),
+                Optional.of(Duration.between(timeRange.until(), now)),
                 linesMax,
                 false);
     }

@@ -46,8 +46,8 @@ final class NodeRestartCommand extends CtlCommand {
         if (all == (id != null)) {
             throw new CtlException(ExitCode.USAGE, "specify a node ID or --all");
         }
-        ClusterStatus status = invocation.survey().take();
-        List<String> ids = RollingUpdate.chosen(
+        ClusterStatus status = invocation.survey().collect();
+        List<String> ids = RollingUpdate.selectNodes(
                 invocation.context().name(), invocation.output(), status, all ? List.of() : List.of(id));
         RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
@@ -59,7 +59,7 @@ final class NodeRestartCommand extends CtlCommand {
         RollingRestartOperation kind = new RollingRestartOperation(invocation);
         Procedure procedure = kind.procedure(rolling);
         if (new Confirmation(invocation, change).permitsRolling(Plan.of(procedure), rolling)) {
-            new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
+            new OperationRunner(invocation).executeAndPrint(kind, procedure);
         }
         return ExitCode.OK;
     }

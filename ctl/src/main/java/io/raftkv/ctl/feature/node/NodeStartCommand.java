@@ -45,48 +45,48 @@ final class NodeStartCommand extends CtlCommand {
         HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
         if (before.state() == ServiceState.RUNNING) {
-            invocation.say("the service of " + node.id() + " is already running" + silence(invocation));
+            invocation.info("the service of " + node.id() + " is already running" + unresponsiveHint(invocation));
         }
-        if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, entry, before))) {
+        if (!new Confirmation(invocation, change).confirmIfProtected(plan(invocation, entry, before))) {
             return ExitCode.OK;
         }
-        NodeStateWaiter procedure = new NodeStateWaiter(invocation, TIMEOUT);
-        try (InterruptHook ignored = procedure.interruption()) {
-            service.start(procedure.left());
-            ClusterStatus after = procedure.await(
+        NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
+        try (InterruptHook ignored = waiter.interruption()) {
+            service.start(waiter.remaining());
+            ClusterStatus after = waiter.await(
                     node.id() + " to catch up",
                     node.id() + " has not caught up",
-                    now -> hasCaughtUp(now) || isAlone(now),
+                    now -> hasCaughtUp(now) || isUpWithoutQuorum(now),
                     "raftkvctl node logs " + node.id());
             if (!hasCaughtUp(after)) {
                 invocation.warn("the cluster has no quorum: " + node.id() + " is reachable but cannot catch up yet");
             }
-            invocation.print(procedure.report(after, node.id(), service.status()));
+            invocation.print(waiter.report(after, node.id(), service.status()));
         }
         return ExitCode.OK;
     }
 
     /** Waiting is right while it replays its log, and useless once it hangs. */
-    private String silence(Invocation invocation) {
-        boolean answers = invocation
+    private String unresponsiveHint(Invocation invocation) {
+        boolean responding = invocation
                 .survey()
-                .take()
+                .collect()
                 .node(node.id())
                 .filter(NodeStatus::isUp)
                 .isPresent();
-        return answers ? "" : ", but does not respond; if this continues: raftkvctl node restart " + node.id();
+        return responding ? "" : ", but does not respond; if this continues: raftkvctl node restart " + node.id();
     }
 
     /**
      * It answers, and there is nobody to catch up with. Without a leader it knows only the members of its last snapshot,
      * so those count too that only the context names.
      */
-    private boolean isAlone(ClusterStatus clusterStatus) {
-        boolean answers = clusterStatus.node(node.id()).orElseThrow().isUp();
+    private boolean isUpWithoutQuorum(ClusterStatus clusterStatus) {
+        boolean responding = clusterStatus.node(node.id()).orElseThrow().isUp();
         long voting = clusterStatus.others(node.id(), NodeStatus::votes) + 1;
         long unknown =
                 clusterStatus.hasLeader() ? 0 : clusterStatus.others(node.id(), other -> other.suffrage() == null);
-        return answers && !new Quorum(clusterStatus.voters() + (int) unknown).isReachedBy(voting);
+        return responding && !new Quorum(clusterStatus.voters() + (int) unknown).isReachedBy(voting);
     }
 
     private boolean hasCaughtUp(ClusterStatus clusterStatus) {

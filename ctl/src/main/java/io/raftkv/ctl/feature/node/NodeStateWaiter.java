@@ -25,51 +25,53 @@ final class NodeStateWaiter {
 
     private record NodeChangeResult(String node, String service, String agent) {}
 
-    /** @param usual how long it may take when the user does not say */
-    NodeStateWaiter(Invocation invocation, Duration usual) {
+    /** @param defaultTimeout how long it may take when the user does not say */
+    NodeStateWaiter(Invocation invocation, Duration defaultTimeout) {
         this.invocation = invocation;
-        this.timeout = invocation.givenTimeout().orElse(usual);
+        this.timeout = invocation.explicitTimeout().orElse(defaultTimeout);
         this.deadline = Deadline.in(timeout);
     }
 
     /** What Ctrl-C says, until closed: both changes can be repeated. */
     InterruptHook interruption() {
-        return InterruptHook.tell(
+        return InterruptHook.withMessage(
                 invocation.output(),
                 () -> "interrupted: the change continues in the background; to wait for it, run the same"
                         + " command again");
     }
 
-    Duration left() {
-        return deadline.left();
+    Duration remaining() {
+        return deadline.remaining();
     }
 
     /**
-     * @param what is waited for
-     * @param otherwise what is wrong when it does not come in time
+     * @param description is waited for
+     * @param timeoutMessage what is wrong when it does not come in time
      * @return the status in which {@code condition} holds
      */
-    ClusterStatus await(String what, String otherwise, Predicate<ClusterStatus> condition, String remedy) {
+    ClusterStatus await(String description, String timeoutMessage, Predicate<ClusterStatus> condition, String remedy) {
         Cluster cluster = invocation.cluster();
-        try (ProgressBar progress = invocation.output().waiting("waiting for " + what)) {
-            return cluster.patience()
-                    .answer(
-                            deadline.left(),
+        try (ProgressBar progress = invocation.output().waiting("waiting for " + description)) {
+            return cluster.timeouts()
+                    .poll(
+                            deadline.remaining(),
                             () -> {
                                 ClusterStatus clusterStatus = cluster.status();
                                 progress.note(clusterStatus.verdict().toString());
                                 return Optional.of(clusterStatus).filter(condition);
                             },
                             () -> new CtlException(
-                                    ExitCode.TIMEOUT, otherwise + " within " + HumanDuration.of(timeout), remedy));
+                                    ExitCode.TIMEOUT,
+                                    timeoutMessage + " within " + HumanDuration.format(timeout),
+                                    remedy));
         }
     }
 
     CommandReport report(ClusterStatus clusterStatus, String id, ServiceStatus status) {
         NodeStatus node = clusterStatus.node(id).orElseThrow();
         return CommandReport.of(
-                        "NodeChange", new NodeChangeResult(id, status.state().word(), node.state()))
-                .line(id, "  service " + status.state().word(), "  agent " + node.state(), role(node))
+                        "NodeChange", new NodeChangeResult(id, status.state().label(), node.state()))
+                .line(id, "  service " + status.state().label(), "  agent " + node.state(), role(node))
                 .name(id);
     }
 

@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
         footer = {"raftkvctl node stop node2"})
 final class NodeStopCommand extends CtlCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration PASSING_MAX = Duration.ofSeconds(5);
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Mixin
     private NodeArgument node;
@@ -56,51 +56,51 @@ final class NodeStopCommand extends CtlCommand {
         NodeEntry entry = node.entry(invocation);
         HostService service = invocation.hosts().service(entry);
         ServiceStatus before = service.status();
-        ClusterStatus clusterStatus = look(invocation);
+        ClusterStatus clusterStatus = awaitSettledStatus(invocation);
         Optional<String> refusal = refusal(clusterStatus);
         boolean outage = refusal.isPresent();
         if (outage && !acceptOutage && !before.isDown()) {
             throw refused(refusal.get());
         }
         if (before.isDown()) {
-            invocation.say("the service of " + node.id() + " is already down");
+            invocation.info("the service of " + node.id() + " is already down");
         }
-        if (!new Confirmation(invocation, change).permits(plan(invocation, entry, clusterStatus, refusal))) {
+        if (!new Confirmation(invocation, change).confirm(plan(invocation, entry, clusterStatus, refusal))) {
             return ExitCode.OK;
         }
-        NodeStateWaiter procedure = new NodeStateWaiter(invocation, TIMEOUT);
-        try (InterruptHook ignored = procedure.interruption()) {
+        NodeStateWaiter waiter = new NodeStateWaiter(invocation, TIMEOUT);
+        try (InterruptHook ignored = waiter.interruption()) {
             if (outage || before.isDown()) { // perhaps there is nobody to give a lease
-                service.stop(procedure.left());
+                service.stop(waiter.remaining());
             } else {
-                stopAlone(invocation, service, procedure);
+                stopWithLease(invocation, service, waiter);
             }
-            return awaitAndPrint(invocation, procedure, service, outage);
+            return awaitAndPrint(invocation, waiter, service, outage);
         }
     }
 
     /**
      * While nobody else changes the cluster; somebody may have stopped another node since the question was asked.
      */
-    private void stopAlone(Invocation invocation, HostService service, NodeStateWaiter procedure) {
+    private void stopWithLease(Invocation invocation, HostService service, NodeStateWaiter waiter) {
         try (HeldLease held = HeldLease.take(invocation.client(), "node stop " + node.id())) {
-            Optional<String> refusal = refusal(look(invocation));
+            Optional<String> refusal = refusal(awaitSettledStatus(invocation));
             if (refusal.isPresent()) {
                 throw refused(refusal.get());
             }
-            service.stop(procedure.left());
+            service.stop(waiter.remaining());
         }
     }
 
     /** Gives an election, or others that are behind, a moment to pass; whoever accepts the outage need not wait. */
-    private ClusterStatus look(Invocation invocation) {
-        Deadline deadline = Deadline.in(PASSING_MAX);
+    private ClusterStatus awaitSettledStatus(Invocation invocation) {
+        Deadline deadline = Deadline.in(SETTLE_TIMEOUT);
         while (true) {
-            ClusterStatus clusterStatus = invocation.survey().take();
-            if (acceptOutage || !QuorumSafetyCheck.mayPass(clusterStatus, node.id()) || deadline.isOver()) {
+            ClusterStatus clusterStatus = invocation.survey().collect();
+            if (acceptOutage || !QuorumSafetyCheck.isTransient(clusterStatus, node.id()) || deadline.isExpired()) {
                 return clusterStatus;
             }
-            deadline.pause(LOOK);
+            deadline.pause(POLL_INTERVAL);
         }
     }
 
@@ -108,7 +108,7 @@ final class NodeStopCommand extends CtlCommand {
         return clusterStatus.voters() == 0
                 ? Optional.of("no node returned the member list, so it is unknown whether the cluster"
                         + " would keep running without " + node.id())
-                : QuorumSafetyCheck.refusal(clusterStatus, node.id());
+                : QuorumSafetyCheck.rejectionReason(clusterStatus, node.id());
     }
 
     private static CtlException refused(String refusal) {
@@ -116,22 +116,21 @@ final class NodeStopCommand extends CtlCommand {
                 ExitCode.REFUSED, refusal, "bring the other nodes back first, or accept the outage: --accept-outage");
     }
 
-    private ExitCode awaitAndPrint(
-            Invocation invocation, NodeStateWaiter procedure, HostService service, boolean outage) {
+    private ExitCode awaitAndPrint(Invocation invocation, NodeStateWaiter waiter, HostService service, boolean outage) {
         ServiceStatus after = service.status();
         if (!after.isDown()) {
             throw new HostException(
                     HostProblem.SERVICE_FAILED,
-                    node.id() + ": stopped, but its service is " + after.state().word() + " again: " + after.detail(),
+                    node.id() + ": stopped, but its service is " + after.state().label() + " again: " + after.detail(),
                     "check whether something else starts it");
         }
-        ClusterStatus last = procedure.await(
+        ClusterStatus last = waiter.await(
                 node.id() + " to be down" + (outage ? "" : " and another node to be the leader"),
                 node.id() + " is stopped, but"
                         + (outage ? " another process responds at its address" : " no other node is the leader"),
                 now -> isDown(now) && (outage || now.hasLeader()),
                 "raftkvctl status");
-        invocation.print(procedure.report(last, node.id(), after));
+        invocation.print(waiter.report(last, node.id(), after));
         return ExitCode.OK;
     }
 
@@ -146,7 +145,7 @@ final class NodeStopCommand extends CtlCommand {
                 + (node.id().equals(clusterStatus.leader()) ? "; the node transfers leadership first" : ""));
         steps.add("wait until it is down" + (refusal.isPresent() ? "" : " and another node is the leader"));
         List<String> consequences = new ArrayList<>(List.of("the node remains a member and keeps its data"));
-        refusal.filter(words -> acceptOutage).ifPresent(words -> consequences.add("OUTAGE ACCEPTED: " + words));
+        refusal.filter(reason -> acceptOutage).ifPresent(reason -> consequences.add("OUTAGE ACCEPTED: " + reason));
         return new Plan("Stop " + node.id() + " of " + invocation.context().name(), steps, consequences);
     }
 }

@@ -56,11 +56,11 @@ final class NodeUndrainCommand extends CtlCommand {
                 "Undrain " + id + " of " + invocation.context().name(),
                 List.of(id + ": accept client requests", "wait until it is ready"),
                 List.of());
-        if (!new Confirmation(invocation, change).permitsUnasked(plan)) {
+        if (!new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
             return ExitCode.OK;
         }
         if (!node.isDraining()) {
-            invocation.say(id + " is not drained");
+            invocation.info(id + " is not drained");
         }
         cluster.node(id).undrain();
         awaitReady(invocation, cluster);
@@ -71,16 +71,17 @@ final class NodeUndrainCommand extends CtlCommand {
     }
 
     private void awaitReady(Invocation invocation, Cluster cluster) {
-        Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
+        Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
         try (ProgressBar progress = invocation.output().waiting("waiting for " + id + " to be ready")) {
-            cluster.patience()
-                    .until(
+            cluster.timeouts()
+                    .awaitCondition(
                             timeout,
                             () -> cluster.node(id).isReady() ? Optional.empty() : Optional.of(new UnmetCondition("")),
-                            words -> progress.tick(),
-                            words -> new CtlException(
+                            reason -> progress.tick(),
+                            reason -> new CtlException(
                                     ExitCode.TIMEOUT,
-                                    id + " is no longer drained, but was not ready within " + HumanDuration.of(timeout),
+                                    id + " is no longer drained, but was not ready within "
+                                            + HumanDuration.format(timeout),
                                     "raftkvctl node describe " + id));
         }
     }

@@ -38,10 +38,16 @@ public final class RollingRestartOperation implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) {
-        Procedure now = procedure(operation.parameters(RollingUpdate.class));
-        List<Step> steps = LegacyRestartStep.of(operation.begun().steps(), now.steps());
+        Procedure current = procedure(operation.parameters(RollingUpdate.class));
+        List<Step> steps = LegacyRestartStep.of(operation.begun().steps(), current.steps());
         return new Procedure(
-                now.kind(), now.title(), now.subject(), now.clusterId(), now.parameters(), steps, now.consequences());
+                current.kind(),
+                current.title(),
+                current.subject(),
+                current.clusterId(),
+                current.parameters(),
+                steps,
+                current.consequences());
     }
 
     Procedure procedure(RollingUpdate change) {
@@ -83,7 +89,7 @@ public final class RollingRestartOperation implements OperationKind {
                         String.join(", ", change.ids()),
                         " of ",
                         change.cluster(),
-                        "  " + HumanDuration.of(Duration.ofMillis(Math.max(0, millis))))
+                        "  " + HumanDuration.format(Duration.ofMillis(Math.max(0, millis))))
                 .names(change.ids());
     }
 
@@ -94,40 +100,42 @@ public final class RollingRestartOperation implements OperationKind {
      */
     public record Restart(Function<String, String> service) implements NodeUpdate {
         @Override
-        public boolean favoursLeading() {
+        public boolean prefersUpdatedLeader() {
             return false;
         }
 
         @Override
-        public String words(RollingUpdateTarget node) {
-            String named = service.apply(node.id());
+        public String describe(RollingUpdateTarget node) {
+            String serviceLabel = service.apply(node.id());
             if (node.hung()) {
-                return "stop " + named + ", which runs and does not answer, start it, let it catch up";
+                return "stop " + serviceLabel + ", which runs and does not answer, start it, let it catch up";
             }
-            return (node.bootId() == null ? "start " + named + ", which is down" : "drain it, restart " + named)
+            return (node.bootId() == null
+                            ? "start " + serviceLabel + ", which is down"
+                            : "drain it, restart " + serviceLabel)
                     + ", let it catch up";
         }
 
         @Override
-        public Duration trial() {
+        public Duration observationPeriod() {
             return Duration.ZERO;
         }
 
         @Override
-        public boolean isMade(String node) {
+        public boolean isApplied(String node) {
             return true;
         }
 
         @Override
-        public void make(String node) {}
+        public void apply(String node) {}
 
         @Override
-        public boolean isTakenBack(String node) {
+        public boolean isRolledBack(String node) {
             return true;
         }
 
         @Override
-        public void takeBack(String node) {}
+        public void rollBack(String node) {}
     }
 
     /**
@@ -136,15 +144,15 @@ public final class RollingRestartOperation implements OperationKind {
      */
     public record LegacyRestartStep(String name, Step whole, boolean isLast) implements Step {
         /** @param names as the journal has them, each beginning with the node's id and a colon */
-        public static List<Step> of(List<String> names, List<Step> now) {
-            if (names.equals(now.stream().map(Step::name).toList())) {
-                return now;
+        public static List<Step> of(List<String> names, List<Step> current) {
+            if (names.equals(current.stream().map(Step::name).toList())) {
+                return current;
             }
             List<Step> steps = new ArrayList<>();
             int node = 0;
-            for (int i = 0; i < names.size() && node < now.size(); i++) {
+            for (int i = 0; i < names.size() && node < current.size(); i++) {
                 boolean last = i + 1 == names.size() || !id(names.get(i + 1)).equals(id(names.get(i)));
-                steps.add(new LegacyRestartStep(names.get(i), now.get(node), last));
+                steps.add(new LegacyRestartStep(names.get(i), current.get(node), last));
                 node += last ? 1 : 0;
             }
             return steps;
@@ -155,8 +163,8 @@ public final class RollingRestartOperation implements OperationKind {
         }
 
         @Override
-        public boolean isProven() throws IOException {
-            return !isLast || whole.isProven();
+        public boolean isComplete() throws IOException {
+            return !isLast || whole.isComplete();
         }
 
         @Override
@@ -165,8 +173,8 @@ public final class RollingRestartOperation implements OperationKind {
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            whole.act(listener);
+        public void execute(ProgressListener listener) throws IOException {
+            whole.execute(listener);
         }
 
         @Override

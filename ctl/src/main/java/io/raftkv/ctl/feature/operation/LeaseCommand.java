@@ -51,14 +51,14 @@ public final class LeaseCommand extends GroupCommand {
         protected ExitCode run(Invocation invocation) throws IOException {
             LeaseResponse lease = CurrentLease.read(invocation.client());
             if (!lease.held()) {
-                invocation.say("no operation holds the lease");
+                invocation.info("no operation holds the lease");
                 invocation.print(CommandReport.of("LeaseBroken", new RevokedLease(lease.lease(), null, null)));
                 return ExitCode.OK;
             }
-            if (!new Confirmation(invocation, change).permits(plan(invocation, lease), lease.holder())) {
+            if (!new Confirmation(invocation, change).confirm(plan(invocation, lease), lease.holder())) {
                 return ExitCode.OK;
             }
-            CurrentLease.end(invocation.client(), lease);
+            CurrentLease.revoke(invocation.client(), lease);
             invocation.print(CommandReport.of(
                             "LeaseBroken", new RevokedLease(lease.lease(), lease.holder(), lease.operation()))
                     .line("lease ", lease.lease(), " of ", lease.holder(), " was revoked; the next operation can start")
@@ -76,7 +76,7 @@ public final class LeaseCommand extends GroupCommand {
                             "if " + lease.holder()
                                     + " is still running, its next change is rejected and its operation"
                                     + " remains incomplete",
-                            "if you do not break the lease: " + CurrentLease.until(lease)));
+                            "if you do not break the lease: " + CurrentLease.formatExpiry(lease)));
         }
     }
 
@@ -95,7 +95,7 @@ public final class LeaseCommand extends GroupCommand {
             } else {
                 report.line("lease ", lease.lease(), "  ", lease.holder(), "  ", lease.operation())
                         .line("  since  ", lease.since())
-                        .line("  status ", CurrentLease.until(lease))
+                        .line("  status ", CurrentLease.formatExpiry(lease))
                         .line("  if that process is no longer running, break its lease: raftkvctl lease break")
                         .name(lease.holder());
             }

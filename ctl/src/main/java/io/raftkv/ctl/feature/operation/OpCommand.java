@@ -75,20 +75,22 @@ public final class OpCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            OperationRunner operations = new OperationRunner(invocation);
-            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
+            OperationRunner operationRunner = new OperationRunner(invocation);
+            try (LockedOperation open = operationRunner.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
-                boolean over = open.operation().ended().isPresent();
-                if (!over && !asItStands && !open.operation().aborting()) {
-                    invocation.kindOf(open.operation()).requireWayBack(open.operation());
+                boolean finished = open.operation().ended().isPresent();
+                if (!finished && !asItStands && !open.operation().aborting()) {
+                    invocation.kindOf(open.operation()).requireRollbackPossible(open.operation());
                 }
-                if (!over
-                        && !new Confirmation(invocation, change).aloud().permits(plan(invocation, open.operation()))) {
+                if (!finished
+                        && !new Confirmation(invocation, change)
+                                .showConsequences()
+                                .confirm(plan(invocation, open.operation()))) {
                     return ExitCode.OK;
                 }
                 Operation ended = asItStands
-                        ? operations.giveUp(open)
-                        : operations.abort(invocation.kindOf(open.operation()), open);
+                        ? operationRunner.abandon(open)
+                        : operationRunner.abort(invocation.kindOf(open.operation()), open);
                 invocation.print(OperationReport.of(
                         new StoredOperation(id, Optional.of(ended), Optional.empty(), Optional.empty())));
                 return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
@@ -100,15 +102,18 @@ public final class OpCommand extends GroupCommand {
                     .filter(StepState::isToBeUndone)
                     .map(StepState::name)
                     .toList();
-            String what = operation.id() + ": " + operation.begun().title();
+            String label = operation.id() + ": " + operation.begun().title();
             if (asItStands) {
-                List<String> stays = new ArrayList<>(
+                List<String> retainedSteps = new ArrayList<>(
                         done.stream().map(name -> "not rolled back: " + name).toList());
-                return new Plan("Abandon " + what, List.of("mark the operation as failed"), stays);
+                return new Plan("Abandon " + label, List.of("mark the operation as failed"), retainedSteps);
             }
-            List<String> back = new ArrayList<>();
-            done.forEach(name -> back.add(0, "roll back: " + name));
-            return new Plan("Abort " + what, back, invocation.kindOf(operation).lossOfAbort(operation));
+            List<String> rollbackSteps = new ArrayList<>();
+            done.forEach(name -> rollbackSteps.add(0, "roll back: " + name));
+            return new Plan(
+                    "Abort " + label,
+                    rollbackSteps,
+                    invocation.kindOf(operation).rollbackLosses(operation));
         }
     }
 
@@ -159,15 +164,16 @@ public final class OpCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            OperationRunner operations = new OperationRunner(invocation);
-            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
+            OperationRunner operationRunner = new OperationRunner(invocation);
+            try (LockedOperation open = operationRunner.store().open(id, invocation::warn)) {
                 invocation.requireContext(open.operation().begun().context());
                 OperationKind kind = invocation.kindOf(open.operation());
-                boolean over = open.operation().ended().isPresent();
-                if (!over && !new Confirmation(invocation, change).permitsEveryday(plan(kind, open.operation()))) {
+                boolean finished = open.operation().ended().isPresent();
+                if (!finished
+                        && !new Confirmation(invocation, change).confirmIfProtected(plan(kind, open.operation()))) {
                     return ExitCode.OK;
                 }
-                Operation done = operations.resume(kind, open);
+                Operation done = operationRunner.resume(kind, open);
                 invocation.print(kind.report(done));
                 return ExitCode.OK;
             }
@@ -175,13 +181,14 @@ public final class OpCommand extends GroupCommand {
 
         private static Plan plan(OperationKind kind, Operation operation) throws IOException {
             Procedure procedure = kind.rebuild(operation);
-            List<String> left = new ArrayList<>();
+            List<String> remainingSteps = new ArrayList<>();
             for (Step step : procedure.steps()) {
-                if (!left.isEmpty() || !step.isProven()) {
-                    left.add(step.name());
+                if (!remainingSteps.isEmpty() || !step.isComplete()) {
+                    remainingSteps.add(step.name());
                 }
             }
-            return new Plan("Resume " + operation.id() + ": " + procedure.title(), left, procedure.consequences());
+            return new Plan(
+                    "Resume " + operation.id() + ": " + procedure.title(), remainingSteps, procedure.consequences());
         }
     }
 

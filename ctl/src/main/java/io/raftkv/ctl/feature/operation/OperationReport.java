@@ -52,8 +52,8 @@ final class OperationReport {
     private record OperationDetails(
             Item operation, String program, Object parameters, String remark, List<StepItem> steps) {}
 
-    /** @param ofNothing what it means when there are none */
-    static CommandReport list(List<StoredOperation> stored, String ofNothing) {
+    /** @param emptyMessage what it means when there are none */
+    static CommandReport list(List<StoredOperation> stored, String emptyMessage) {
         List<Item> items = stored.stream().map(OperationReport::item).toList();
         Table table = Table.of(
                 Column.left("ID"),
@@ -75,12 +75,12 @@ final class OperationReport {
                     item.stepsTotal() == null ? null : item.stepsDone() + "/" + item.stepsTotal(),
                     item.begunMillis() == null ? null : age(item.begunMillis()),
                     item.title() == null ? item.problem() : item.title(),
-                    item.operator() == null ? null : item.operator().words(),
+                    item.operator() == null ? null : item.operator().describe(),
                     item.pid(),
                     item.clusterId());
         }
         return CommandReport.of("OperationList", new Items(items))
-                .table(table, ofNothing)
+                .table(table, emptyMessage)
                 .names(items.stream().map(Item::id).toList());
     }
 
@@ -98,7 +98,12 @@ final class OperationReport {
                 Column.left("WHAT"),
                 Column.left("NOTE"));
         for (StepItem step : steps) {
-            table.row(step.step(), Cell.of(step.state(), style(step.state())), took(step), step.name(), step.note());
+            table.row(
+                    step.step(),
+                    Cell.of(step.state(), style(step.state())),
+                    formatDuration(step),
+                    step.name(),
+                    step.note());
         }
         CommandReport report = CommandReport.of(
                         "Operation", new OperationDetails(item, begun.program(), begun.parameters(), remark, steps))
@@ -107,10 +112,10 @@ final class OperationReport {
                 .line("  context  ", item.context(), item.clusterId() == null ? "" : "  cluster " + item.clusterId())
                 .line(
                         "  started  ",
-                        at(item.begunMillis()),
+                        formatTime(item.begunMillis()),
                         " by ",
-                        item.operator().words())
-                .line("  last     ", at(item.lastMillis()))
+                        item.operator().describe())
+                .line("  last     ", formatTime(item.lastMillis()))
                 .name(item.id())
                 .table(table);
         switch (item.state()) {
@@ -161,18 +166,18 @@ final class OperationReport {
     }
 
     private static String age(long sinceMillis) {
-        return HumanDuration.of(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - sinceMillis)));
+        return HumanDuration.format(Duration.ofMillis(Math.max(0, System.currentTimeMillis() - sinceMillis)));
     }
 
-    private static String at(long millis) {
+    private static String formatTime(long millis) {
         return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    private static String took(StepItem step) {
-        boolean back = step.state() == StepPhase.UNDONE || step.state() == StepPhase.NOT_UNDONE;
-        return back || step.begunMillis() == null || step.endedMillis() == null
+    private static String formatDuration(StepItem step) {
+        boolean rolledBack = step.state() == StepPhase.UNDONE || step.state() == StepPhase.NOT_UNDONE;
+        return rolledBack || step.begunMillis() == null || step.endedMillis() == null
                 ? null
-                : HumanDuration.of(Duration.ofMillis(Math.max(0, step.endedMillis() - step.begunMillis())));
+                : HumanDuration.format(Duration.ofMillis(Math.max(0, step.endedMillis() - step.begunMillis())));
     }
 
     private static TextStyle style(OperationState state) {
@@ -184,8 +189,8 @@ final class OperationReport {
         };
     }
 
-    private static TextStyle style(StepPhase progress) {
-        return switch (progress) {
+    private static TextStyle style(StepPhase stepPhase) {
+        return switch (stepPhase) {
             case DONE -> TextStyle.GOOD;
             case INTENDED -> TextStyle.WARNING;
             case FAILED, NOT_UNDONE -> TextStyle.BAD;

@@ -21,7 +21,7 @@ final class AgentProcess {
      * Several agents share one machine for some minutes: code that is compiled at once and not twice, no collector
      * threads. This halves the cost of a start. The user's JAVA_OPTS come later on the command line, and win.
      */
-    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
+    private static final String FAST_START_OPTIONS = "-XX:TieredStopAtLevel=1";
 
     private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
 
@@ -33,24 +33,24 @@ final class AgentProcess {
 
     /** @return empty when it does not run */
     Optional<LiveProcessState> state() throws IOException {
-        Optional<ProcessIdentity> identity = running();
+        Optional<ProcessIdentity> identity = findProcess();
         return identity.isEmpty() ? Optional.empty() : identity.get().state();
     }
 
     /** @return the pid, empty when it does not run */
     Optional<Long> pid() throws IOException {
-        return running().map(ProcessIdentity::pid);
+        return findProcess().map(ProcessIdentity::pid);
     }
 
     /**
      * As recorded; else found by its command line, when a raftkvctl was killed after the start and before the record.
      */
-    private Optional<ProcessIdentity> running() throws IOException {
+    private Optional<ProcessIdentity> findProcess() throws IOException {
         Optional<ProcessIdentity> recorded = directory.recordedProcess();
         if (recorded.isPresent() && recorded.get().state().isPresent()) {
             return recorded;
         }
-        return ProcessIdentity.withArguments(arguments());
+        return ProcessIdentity.findByArguments(arguments());
     }
 
     private List<String> arguments() {
@@ -70,14 +70,14 @@ final class AgentProcess {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.log().toFile()))
                 .redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFTKV_"));
-        builder.environment().putAll(EnvironmentFile.beside(Optional.of(directory.config()), Map.of()));
+        builder.environment().putAll(EnvironmentFile.serviceEnvironment(Optional.of(directory.config()), Map.of()));
         // The JVM refuses to start with two garbage collectors.
         boolean collectorChosen = Stream.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
                 .anyMatch(name -> COLLECTOR
                         .matcher(builder.environment().getOrDefault(name, ""))
                         .find());
-        String options = collectorChosen ? SHORT_LIVED : SHORT_LIVED + " -XX:+UseSerialGC";
-        builder.environment().merge("JAVA_OPTS", options, (users, ours) -> ours + " " + users);
+        String options = collectorChosen ? FAST_START_OPTIONS : FAST_START_OPTIONS + " -XX:+UseSerialGC";
+        builder.environment().merge("JAVA_OPTS", options, (userOptions, defaults) -> defaults + " " + userOptions);
         Process process = builder.start();
         Optional<ProcessIdentity> identity = ProcessIdentity.of(process.pid());
         if (identity.isPresent()) {
@@ -104,15 +104,15 @@ final class AgentProcess {
     }
 
     /** @return whether the process has ended within that time */
-    boolean awaitEnd(Duration atMost) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + atMost.toNanos();
+    boolean awaitExit(Duration timeout) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (state().isPresent()) {
             if (System.nanoTime() > deadline) {
                 return false;
             }
             Thread.sleep(POLL_MILLIS);
         }
-        directory.forgetProcess();
+        directory.deletePidFile();
         return true;
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 record NodeDirectory(Path path) {
     private static final int LOG_LINES_SHOWN = 15;
     /** Whoever founds listens for three of them. A node alone has no leader to miss, on a machine however busy. */
-    private static final String ALONE_ELECTION_TIMEOUT = "100ms";
+    private static final String SINGLE_NODE_ELECTION_TIMEOUT = "100ms";
 
     private static final String SERVER = "server:\n";
     /** A web page reaches 127.0.0.1 too, under a name of its own. Versions 1.0 and 1.1 do not start with this line. */
@@ -41,14 +41,14 @@ record NodeDirectory(Path path) {
         return path.resolve("agent.log");
     }
 
-    private Path process() {
+    private Path pidFile() {
         return path.resolve("agent.pid");
     }
 
     /** Makes the directory and writes the node's configuration. */
     void create(PlaygroundNode node, PlaygroundSpec plan) throws IOException {
         Files.createDirectories(path);
-        boolean founder = node.equals(plan.nodes().get(0));
+        boolean bootstrap = node.equals(plan.nodes().get(0));
         String others = plan.nodes().stream()
                 .filter(other -> !other.equals(node))
                 .map(other -> '"' + other.url() + '"')
@@ -64,20 +64,20 @@ record NodeDirectory(Path path) {
                 "  node_id: \"" + node.id() + '"',
                 "  raft_addr: \"" + node.raftAddress() + '"',
                 "  join_addr: " + others,
-                "  bootstrap: " + founder));
+                "  bootstrap: " + bootstrap));
         if (plan.nodes().size() == 1) {
-            lines.add("  election_timeout: " + ALONE_ELECTION_TIMEOUT);
+            lines.add("  election_timeout: " + SINGLE_NODE_ELECTION_TIMEOUT);
         }
         lines.addAll(List.of("limits:", "  memory: 512MiB"));
         Files.write(config(), lines);
     }
 
     /** From its next start on, the node answers only to its own names. */
-    void guardNames() throws IOException {
+    void restrictHostNames() throws IOException {
         Files.writeString(config(), Files.readString(config()).replace(SERVER, SERVER + NAMES));
     }
 
-    /** Its configuration as it would be without {@link #guardNames}; empty if that is what it has. */
+    /** Its configuration as it would be without {@link #restrictHostNames}; empty if that is what it has. */
     Optional<String> configWithoutNames() throws IOException {
         return Optional.of(Files.readString(config()))
                 .filter(text -> text.contains(NAMES))
@@ -101,7 +101,7 @@ record NodeDirectory(Path path) {
     }
 
     /** Whether it serves clients without TLS. */
-    boolean takesPlain() {
+    boolean acceptsPlaintext() {
         return !hasTls()
                 || settings()
                         .getOrDefault("tls.plain", Optional.empty())
@@ -125,46 +125,46 @@ record NodeDirectory(Path path) {
     /** @return the process that was started last, whether or not it still runs; empty when that is not known */
     Optional<ProcessIdentity> recordedProcess() throws IOException {
         try {
-            return Optional.of(ProcessIdentity.parse(Files.readString(process())));
+            return Optional.of(ProcessIdentity.parse(Files.readString(pidFile())));
         } catch (NoSuchFileException | IllegalArgumentException neverStartedOrHalfWritten) {
             return Optional.empty();
         }
     }
 
     /** The program that it runs instead of the one that the playground was started with. */
-    Optional<Path> program() throws IOException {
-        return programIn("program");
+    Optional<Path> binary() throws IOException {
+        return readBinaryPath("program");
     }
 
     /** The one that it ran before that. */
-    Optional<Path> programBefore() throws IOException {
-        return programIn("program.before");
+    Optional<Path> previousBinary() throws IOException {
+        return readBinaryPath("program.before");
     }
 
-    private Optional<Path> programIn(String file) throws IOException {
+    private Optional<Path> readBinaryPath(String file) throws IOException {
         return Files.exists(path.resolve(file))
                 ? Optional.of(Path.of(Files.readString(path.resolve(file))))
                 : Optional.empty();
     }
 
     /** Back to the one before leaves nothing to go back to. */
-    void exchangeProgram(Path now, Path next) throws IOException {
-        if (!programBefore().equals(Optional.of(next))) {
-            Files.writeString(path.resolve("program.before"), now.toString());
+    void switchBinary(Path current, Path next) throws IOException {
+        if (!previousBinary().equals(Optional.of(next))) {
+            Files.writeString(path.resolve("program.before"), current.toString());
         }
         Files.writeString(path.resolve("program"), next.toString());
     }
 
     void record(ProcessIdentity identity) throws IOException {
-        Files.writeString(process(), identity.format());
+        Files.writeString(pidFile(), identity.format());
     }
 
-    void forgetProcess() throws IOException {
-        Files.deleteIfExists(process());
+    void deletePidFile() throws IOException {
+        Files.deleteIfExists(pidFile());
     }
 
     /** @return the last lines of the node's log, for an error message */
-    String endOfLog() throws IOException {
+    String logTail() throws IOException {
         if (!Files.exists(log())) {
             return "";
         }

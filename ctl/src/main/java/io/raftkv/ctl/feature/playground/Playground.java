@@ -13,9 +13,9 @@ import java.util.Optional;
 /** A cluster of agents on this machine, in one directory. Calls may come from any thread; they exclude each other. */
 final class Playground {
     /** An agent that has not ended by then is killed: its data is durable in any case. */
-    private static final Duration END_GRACEFULLY_MAX = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration END_KILLED_MAX = Duration.ofSeconds(10);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path directory;
     private final PlaygroundSpec plan;
@@ -60,7 +60,7 @@ final class Playground {
      * @param dataDirectory of the node, as its context names it
      * @return empty for a node that is no playground's
      */
-    public static Optional<Playground> owning(Path dataDirectory) throws IOException {
+    public static Optional<Playground> findByDataDirectory(Path dataDirectory) throws IOException {
         Path nodeDirectory = dataDirectory.toAbsolutePath().normalize().getParent();
         return nodeDirectory == null || nodeDirectory.getParent() == null
                 ? Optional.empty()
@@ -88,7 +88,7 @@ final class Playground {
                                 plan.nodes().stream().map(PlaygroundNode::id).toList())));
     }
 
-    public List<PlaygroundNodeStatus> view() throws IOException {
+    public List<PlaygroundNodeStatus> nodeStatuses() throws IOException {
         List<PlaygroundNodeStatus> views = new ArrayList<>();
         for (PlaygroundNode node : plan.nodes()) {
             NodeDirectory files = filesOf(node);
@@ -117,20 +117,20 @@ final class Playground {
             throw new PlaygroundException("interrupted: " + node.id() + " was not started");
         }
         if (stateOf(node) == PlaygroundNodeState.DOWN) {
-            processOf(node).start(programOf(node));
+            processOf(node).start(binaryOf(node));
         }
     }
 
     /** Its own, once it was upgraded; else that of all. */
-    Path programOf(PlaygroundNode node) throws IOException {
-        return filesOf(node).program().orElse(Path.of(plan.agent()));
+    Path binaryOf(PlaygroundNode node) throws IOException {
+        return filesOf(node).binary().orElse(Path.of(plan.agent()));
     }
 
     /** Kills a node as a power cut would: it gets no time to do anything. */
     synchronized void kill(PlaygroundNode node) throws IOException, InterruptedException {
         AgentProcess process = processOf(node);
         process.kill();
-        process.awaitEnd(END_KILLED_MAX);
+        process.awaitExit(KILL_TIMEOUT);
     }
 
     synchronized void pause(PlaygroundNode node) throws IOException {
@@ -147,7 +147,7 @@ final class Playground {
             processOf(node).terminate();
         }
         for (PlaygroundNode node : nodes) {
-            if (!processOf(node).awaitEnd(END_GRACEFULLY_MAX)) {
+            if (!processOf(node).awaitExit(STOP_TIMEOUT)) {
                 kill(node);
             }
         }

@@ -36,12 +36,12 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
 
     @Override
     public Optional<String> installed() {
-        return Optional.of(now().toString());
+        return Optional.of(currentBinary().toString());
     }
 
-    private Path now() {
+    private Path currentBinary() {
         try {
-            return playground.programOf(node);
+            return playground.binaryOf(node);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -52,8 +52,8 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
         try {
             return playground
                     .filesOf(node)
-                    .programBefore()
-                    .filter(before -> !before.equals(now()))
+                    .previousBinary()
+                    .filter(before -> !before.equals(currentBinary()))
                     .map(Path::toString);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -61,10 +61,10 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
     }
 
     @Override
-    public String bring(AgentPackage brought, Duration timeout) {
-        return switch (brought.kind()) {
-            case TREE -> brought.path().resolve("bin/raftkv-agent").toString();
-            case FILE -> brought.path().toString();
+    public String stage(AgentPackage agentPackage, Duration timeout) {
+        return switch (agentPackage.kind()) {
+            case TREE -> agentPackage.path().resolve("bin/raftkv-agent").toString();
+            case FILE -> agentPackage.path().toString();
             case DEB, RPM ->
                 throw new PlaygroundException(
                         "a playground cannot install packages: specify a distribution directory, such"
@@ -73,31 +73,31 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
     }
 
     @Override
-    public void keep() {}
+    public void saveForRollback() {}
 
     @Override
-    public AgentBinaryReport examine(String mark) {
+    public AgentBinaryReport inspect(String mark) {
         Path configuration = playground.filesOf(node).config();
         AgentBinaryReport report =
                 AgentBinaryReport.parse(node.id(), run(EXAMINE + VALIDATE, mark, configuration.toString()));
-        if (InitialAccess.knowsTokens(report.program())) {
+        if (InitialAccess.supportsTokens(report.program())) {
             return report;
         }
         try {
-            Optional<String> fitting = playground.filesOf(node).configWithoutNames();
-            if (fitting.isEmpty()) {
+            Optional<String> compatibleConfig = playground.filesOf(node).configWithoutNames();
+            if (compatibleConfig.isEmpty()) {
                 return report;
             }
-            Path trial = Files.createTempFile(configuration.getParent(), "config", ".yaml");
+            Path tempConfig = Files.createTempFile(configuration.getParent(), "config", ".yaml");
             try {
-                Files.writeString(trial, fitting.get());
+                Files.writeString(tempConfig, compatibleConfig.get());
                 return new AgentBinaryReport(
                         report.program(),
-                        run(VALIDATE, mark, trial.toString()).stream()
-                                .map(problem -> problem.replace(trial.toString(), configuration.toString()))
+                        run(VALIDATE, mark, tempConfig.toString()).stream()
+                                .map(problem -> problem.replace(tempConfig.toString(), configuration.toString()))
                                 .toList());
             } finally {
-                Files.delete(trial);
+                Files.delete(tempConfig);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -109,53 +109,53 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
         try {
             return Optional.of(AgentBinaryReport.parse(Host.THIS_MACHINE, run(EXAMINE, program.toString(), ""))
                     .program());
-        } catch (HostException doesNotRun) {
+        } catch (HostException notRunnable) {
             return Optional.empty();
         }
     }
 
     @Override
     public List<String> validate(String configuration) {
-        return run(VALIDATE, now().toString(), configuration);
+        return run(VALIDATE, currentBinary().toString(), configuration);
     }
 
     private static List<String> run(String script, String program, String configuration) {
-        return Host.here(Host.THIS_MACHINE)
+        return Host.local(Host.THIS_MACHINE)
                 .run(HostCommand.of("sh", "-c", script, "examine", program, configuration))
                 .lines();
     }
 
     @Override
-    public String signToken(String name, Duration life) {
+    public String signToken(String name, Duration ttl) {
         String configuration = playground.filesOf(node).config().toString();
-        return Host.here(node.id())
+        return Host.local(node.id())
                 .require(HostCommand.of(
-                        now().toString(),
+                        currentBinary().toString(),
                         "token",
                         "--config",
                         configuration,
                         "--role=admin",
-                        "--expires=" + life.toSeconds() + "s",
+                        "--expires=" + ttl.toSeconds() + "s",
                         name))
                 .text()
                 .strip();
     }
 
     @Override
-    public void awaitTurn(String mark, Duration timeout) {}
+    public void awaitPackageManager(String mark, Duration timeout) {}
 
     @Override
     public void install(String mark, Duration timeout) {
         try {
             Path next = Path.of(mark);
-            if (!next.equals(now())) {
+            if (!next.equals(currentBinary())) {
                 NodeDirectory files = playground.filesOf(node);
-                Optional<String> fitting = files.configWithoutNames();
-                if (fitting.isPresent()
-                        && formatsOf(next).filter(InitialAccess::knowsTokens).isEmpty()) {
-                    Files.writeString(files.config(), fitting.get());
+                Optional<String> compatibleConfig = files.configWithoutNames();
+                if (compatibleConfig.isPresent()
+                        && formatsOf(next).filter(InitialAccess::supportsTokens).isEmpty()) {
+                    Files.writeString(files.config(), compatibleConfig.get());
                 }
-                files.exchangeProgram(now(), next);
+                files.switchBinary(currentBinary(), next);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -165,7 +165,7 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
     @Override
     public AgentPackage fetch(Path directory) {
         try {
-            return AgentPackage.of(now().getParent().getParent());
+            return AgentPackage.of(currentBinary().getParent().getParent());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -175,5 +175,5 @@ final class PlaygroundAgentInstallation implements AgentInstallation {
     public void remove() {}
 
     @Override
-    public void tidy() {}
+    public void prune() {}
 }

@@ -69,10 +69,10 @@ public final class PlaygroundCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             Map<String, String> environment = invocation.environment();
-            Optional<Playground> found = location.find(environment);
-            if (found.isEmpty() && only.isEmpty() && !keep) {
+            Optional<Playground> existing = location.find(environment);
+            if (existing.isEmpty() && only.isEmpty() && !keep) {
                 location.unregister(environment);
-                invocation.done("there is no playground '" + location.name() + "': nothing to stop");
+                invocation.success("there is no playground '" + location.name() + "': nothing to stop");
                 return ExitCode.OK;
             }
             Playground playground = location.require(environment);
@@ -96,7 +96,7 @@ public final class PlaygroundCommand extends GroupCommand {
             PlaygroundContext.remove(playground, invocation.contextStore());
             playground.remove();
             location.unregister(invocation.environment());
-            invocation.done("playground '" + playground.name() + "' was removed");
+            invocation.success("playground '" + playground.name() + "' was removed");
         }
 
         private void stop(Playground playground, Invocation invocation) throws IOException, InterruptedException {
@@ -104,7 +104,7 @@ public final class PlaygroundCommand extends GroupCommand {
                     ? playground.nodes()
                     : only.stream().map(playground::node).toList();
             playground.stop(nodes);
-            nodes.forEach(node -> invocation.done(node.id() + " was stopped"));
+            nodes.forEach(node -> invocation.success(node.id() + " was stopped"));
         }
     }
 
@@ -164,7 +164,7 @@ public final class PlaygroundCommand extends GroupCommand {
                             "raftkvctl playground start " + node.id() + " --name " + playground.name());
                 }
                 try {
-                    invocation.done(node.id() + " " + signal(playground, node));
+                    invocation.success(node.id() + " " + signal(playground, node));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new CtlException(ExitCode.INTERRUPTED, "interrupted before " + node.id() + " had exited");

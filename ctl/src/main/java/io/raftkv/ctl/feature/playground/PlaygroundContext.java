@@ -20,11 +20,11 @@ final class PlaygroundContext {
     /** Adds the context, or updates it. Its token and its files for TLS stay, and so does the protocol that it speaks. */
     static void add(Playground playground, Invocation invocation) {
         ContextFile file = invocation.contextStore().writable();
-        Optional<Context> known = file.context(playground.name());
+        Optional<Context> existing = file.context(playground.name());
         List<NodeEntry> nodes = playground.nodes().stream()
                 .map(node -> NodeEntry.local(
                         node.id(),
-                        url(playground, node, known),
+                        url(playground, node, existing),
                         playground.filesOf(node).data()))
                 .toList();
         Context context = Context.of(
@@ -32,23 +32,26 @@ final class PlaygroundContext {
                 .withNodes(nodes);
         if (playground.hasTls()) {
             Path ca = new SecuredPlaygroundSetup(invocation, playground).caFile();
-            context = context.withTls(known.map(Context::tls)
+            context = context.withTls(existing.map(Context::tls)
                     .filter(files -> files.ca().isPresent())
                     .orElse(new ClientTlsFiles(
                             Optional.of(ca).filter(Files::exists), Optional.empty(), Optional.empty())));
         }
-        file.with(known.flatMap(Context::tokenFile).map(context::withTokenFile).orElse(context))
+        file.with(existing.flatMap(Context::tokenFile)
+                        .map(context::withTokenFile)
+                        .orElse(context))
                 .save();
     }
 
     /** A node that is being closed or opened takes both protocols. */
-    private static String url(Playground playground, PlaygroundNode node, Optional<Context> known) {
-        String now = playground.filesOf(node).contextOf(node).endpoints().get(0);
-        return known.flatMap(context -> context.node(node.id()))
+    private static String url(Playground playground, PlaygroundNode node, Optional<Context> existing) {
+        String configuredUrl =
+                playground.filesOf(node).contextOf(node).endpoints().get(0);
+        return existing.flatMap(context -> context.node(node.id()))
                 .map(NodeEntry::http)
                 .filter(url ->
-                        url.equals(node.url()) && playground.filesOf(node).takesPlain())
-                .orElse(now);
+                        url.equals(node.url()) && playground.filesOf(node).acceptsPlaintext())
+                .orElse(configuredUrl);
     }
 
     /** Takes the context away, if it is this playground's. */
@@ -62,13 +65,13 @@ final class PlaygroundContext {
     }
 
     /** @throws CtlException when the name is taken by a context that no playground of that name made */
-    static void refuseForeign(String name, ContextStore store) {
+    static void requireNameAvailable(String name, ContextStore store) {
         Optional<Context> taken = store.contexts().stream()
                 .filter(context -> context.name().equals(name))
                 .findFirst();
         boolean foreign = taken.isPresent()
                 && (taken.get().nodes().isEmpty()
-                        || !taken.get().nodes().stream().allMatch(PlaygroundContext::looksLikeOurs));
+                        || !taken.get().nodes().stream().allMatch(PlaygroundContext::isPlaygroundNode));
         if (foreign) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -84,7 +87,7 @@ final class PlaygroundContext {
                         .isPresent());
     }
 
-    private static boolean looksLikeOurs(NodeEntry node) {
+    private static boolean isPlaygroundNode(NodeEntry node) {
         return node.isLocal()
                 && node.service().isEmpty()
                 && node.dataDir().filter(data -> data.endsWith("data")).isPresent();

@@ -38,7 +38,7 @@ final class PlaygroundLocation {
     }
 
     Path directory(Map<String, String> environment) {
-        return givenDirectory != null ? givenDirectory.toAbsolutePath().normalize() : registered(environment);
+        return givenDirectory != null ? givenDirectory.toAbsolutePath().normalize() : registeredPath(environment);
     }
 
     Optional<Playground> find(Map<String, String> environment) throws IOException {
@@ -59,7 +59,7 @@ final class PlaygroundLocation {
         if (givenDirectory == null) {
             return;
         }
-        Path link = registered(environment);
+        Path link = registeredPath(environment);
         Files.createDirectories(link.getParent());
         unregister(environment);
         if (Files.exists(link)) {
@@ -72,13 +72,13 @@ final class PlaygroundLocation {
     }
 
     void unregister(Map<String, String> environment) throws IOException {
-        Path link = registered(environment);
+        Path link = registeredPath(environment);
         if (Files.isSymbolicLink(link) && Playground.find(link).isEmpty()) {
             Files.delete(link);
         }
     }
 
-    private Path registered(Map<String, String> environment) {
+    private Path registeredPath(Map<String, String> environment) {
         return StateDirectory.of(environment).resolve("playgrounds").resolve(name());
     }
 }

@@ -15,7 +15,7 @@ final class PlaygroundReport {
     private record Data(String name, String directory, List<PlaygroundNodeStatus> nodes) {}
 
     static CommandReport of(Playground playground) throws IOException {
-        List<PlaygroundNodeStatus> views = playground.view();
+        List<PlaygroundNodeStatus> views = playground.nodeStatuses();
         Table table = Table.of(
                 Column.left("NODE"),
                 Column.left("STATE"),

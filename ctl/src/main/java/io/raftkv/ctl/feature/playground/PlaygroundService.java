@@ -40,7 +40,7 @@ public final class PlaygroundService implements HostService {
             return Optional.empty();
         }
         try {
-            Optional<Playground> owner = Playground.owning(data.get());
+            Optional<Playground> owner = Playground.findByDataDirectory(data.get());
             return owner.flatMap(playground -> playground.nodes().stream()
                     .filter(node -> node.id().equals(entry.id()))
                     .findFirst()
@@ -54,7 +54,7 @@ public final class PlaygroundService implements HostService {
     public void start(Duration timeout) {
         try {
             playground.start(node);
-            new ReadinessWaiter(playground, timeout).awaitAnswer(node);
+            new ReadinessWaiter(playground, timeout).awaitResponse(node);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -92,7 +92,7 @@ public final class PlaygroundService implements HostService {
     }
 
     @Override
-    public Path settingsDirectory() {
+    public Path configDirectory() {
         return playground.filesOf(node).path();
     }
 
@@ -103,7 +103,7 @@ public final class PlaygroundService implements HostService {
 
     @Override
     public NodeFiles files() {
-        return NodeFiles.HERE;
+        return NodeFiles.LOCAL;
     }
 
     @Override
@@ -118,17 +118,17 @@ public final class PlaygroundService implements HostService {
             Optional<Instant> oldest = query.since().map(age -> Instant.now().minus(age));
             boolean[] recent = {oldest.isEmpty()};
             Optional<Instant> end = query.until().map(age -> Instant.now().minus(age));
-            boolean[] late = {false};
+            boolean[] pastEnd = {false};
             List<String> arguments = new ArrayList<>(List.of("tail", "--lines=" + query.linesMax()));
             if (query.follow()) {
                 arguments.add("--follow=name");
             }
             arguments.addAll(List.of("--", file.toString()));
             HostCommand command = HostCommand.of(arguments.toArray(new String[0]));
-            Host.here(nodeId).read(query.follow() ? command.within(HostCommand.NO_LIMIT) : command, line -> {
+            Host.local(nodeId).read(query.follow() ? command.withTimeout(HostCommand.NO_LIMIT) : command, line -> {
                 recent[0] = recent[0] || isNotBefore(line, oldest.orElseThrow());
-                late[0] = late[0] || (end.isPresent() && isNotBefore(line, end.get()));
-                if (recent[0] && !late[0]) {
+                pastEnd[0] = pastEnd[0] || (end.isPresent() && isNotBefore(line, end.get()));
+                if (recent[0] && !pastEnd[0]) {
                     lines.accept(line);
                 }
             });
@@ -141,7 +141,7 @@ public final class PlaygroundService implements HostService {
             }
             try {
                 return !OffsetDateTime.parse(line.substring(0, end)).toInstant().isBefore(oldest);
-            } catch (DateTimeException noTime) {
+            } catch (DateTimeException noTimestamp) {
                 return false;
             }
         }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 final class PlaygroundStartCommand extends CtlCommand {
     private static final int NODES_DEFAULT = 3;
     private static final int NODES_MAX = 9;
-    private static final Duration READY_MAX = Duration.ofMinutes(3);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
     @Mixin
     private PlaygroundLocation location;
@@ -65,7 +65,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         Playground playground;
         if (existing.isPresent()) {
             playground = existing.get();
-            startAgain(playground, invocation);
+            startExisting(playground, invocation);
         } else if (only.isEmpty()) {
             playground = startNew(invocation);
         } else {
@@ -81,49 +81,50 @@ final class PlaygroundStartCommand extends CtlCommand {
             throw new CtlException(ExitCode.USAGE, "--nodes must be between 1 and " + NODES_MAX + ", not " + count);
         }
         Map<String, String> environment = invocation.environment();
-        PlaygroundContext.refuseForeign(location.name(), invocation.contextStore());
+        PlaygroundContext.requireNameAvailable(location.name(), invocation.contextStore());
         Path agent = AgentBinaryLocator.find(environment);
         Optional<BinaryFormats> program =
                 PlaygroundAgentInstallation.formatsOf(agent); // if it does not run, its log will say why
         if (access != null && access.isSecured()) {
-            program.ifPresent(known -> InitialAccess.requireClosable(known, "omit --access, or use a newer agent"));
+            program.ifPresent(known -> InitialAccess.requireSecurable(known, "omit --access, or use a newer agent"));
         }
         Playground playground = Playground.create(location.directory(environment), location.name(), agent, count);
         try (FailedStartCleanup guard = new FailedStartCleanup(playground, location, environment)) {
             location.register(environment);
-            invocation.output().detail("its files are in " + playground.directory());
-            if (program.filter(InitialAccess::knowsTokens).isPresent()) {
+            invocation.output().verbose("its files are in " + playground.directory());
+            if (program.filter(InitialAccess::supportsTokens).isPresent()) {
                 for (PlaygroundNode node : playground.nodes()) {
-                    playground.filesOf(node).guardNames();
+                    playground.filesOf(node).restrictHostNames();
                 }
             }
-            SecuredPlaygroundSetup closed = new SecuredPlaygroundSetup(invocation, playground);
+            SecuredPlaygroundSetup securedSetup = new SecuredPlaygroundSetup(invocation, playground);
             if (access != null && access.isSecured()) {
-                closed.prepare();
+                securedSetup.prepare();
             }
             startAndAwait(playground, playground.nodes(), invocation)
                     .awaitAllVoting(playground.nodes().get(0));
             PlaygroundContext.add(playground, invocation);
             if (access != null && access.isSecured()) {
-                logIn(closed);
+                logIn(securedSetup);
             }
             guard.finished();
-            invocation.done("playground '" + playground.name()
+            invocation.success("playground '" + playground.name()
                     + "' is running; to use it with any command, add --context " + playground.name());
         }
         return playground;
     }
 
-    private static void logIn(SecuredPlaygroundSetup closed) throws IOException {
+    private static void logIn(SecuredPlaygroundSetup securedSetup) throws IOException {
         try {
-            closed.logIn();
+            securedSetup.logIn();
         } catch (IOException | RuntimeException e) {
-            PlaygroundContext.remove(closed.playground(), closed.invocation().contextStore());
+            PlaygroundContext.remove(
+                    securedSetup.playground(), securedSetup.invocation().contextStore());
             throw e;
         }
     }
 
-    private void startAgain(Playground playground, Invocation invocation) throws IOException {
+    private void startExisting(Playground playground, Invocation invocation) throws IOException {
         if (access != null && playground.hasTls() != access.isSecured()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -137,21 +138,21 @@ final class PlaygroundStartCommand extends CtlCommand {
                             + playground.nodes().size() + " nodes",
                     "raftkvctl playground stop --name " + playground.name() + ", or choose another --name");
         }
-        List<PlaygroundNode> wanted = only.isEmpty()
+        List<PlaygroundNode> selected = only.isEmpty()
                 ? playground.nodes()
                 : only.stream().map(playground::node).toList();
-        startAndAwait(playground, wanted, invocation);
+        startAndAwait(playground, selected, invocation);
         PlaygroundContext.add(playground, invocation);
     }
 
     private static ReadinessWaiter startAndAwait(
-            Playground playground, List<PlaygroundNode> wanted, Invocation invocation) throws IOException {
-        for (PlaygroundNode node : wanted) {
+            Playground playground, List<PlaygroundNode> selected, Invocation invocation) throws IOException {
+        for (PlaygroundNode node : selected) {
             playground.start(node);
         }
         ReadinessWaiter readiness =
-                new ReadinessWaiter(playground, invocation.givenTimeout().orElse(READY_MAX));
-        for (PlaygroundNode node : wanted) {
+                new ReadinessWaiter(playground, invocation.explicitTimeout().orElse(READY_TIMEOUT));
+        for (PlaygroundNode node : selected) {
             readiness.await(node);
         }
         return readiness;
@@ -162,15 +163,15 @@ final class PlaygroundStartCommand extends CtlCommand {
         private final Playground playground;
         private final PlaygroundLocation location;
         private final Map<String, String> environment;
-        private final Thread atExit;
+        private final Thread shutdownHook;
         private volatile boolean finished;
 
         FailedStartCleanup(Playground playground, PlaygroundLocation location, Map<String, String> environment) {
             this.playground = playground;
             this.location = location;
             this.environment = environment;
-            this.atExit = new Thread(this::removeUnlessFinished, "playground-removal");
-            Runtime.getRuntime().addShutdownHook(atExit);
+            this.shutdownHook = new Thread(this::removeUnlessFinished, "playground-removal");
+            Runtime.getRuntime().addShutdownHook(shutdownHook);
         }
 
         void finished() {
@@ -180,7 +181,7 @@ final class PlaygroundStartCommand extends CtlCommand {
         @Override
         public void close() {
             try {
-                Runtime.getRuntime().removeShutdownHook(atExit);
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException exiting) {
                 return; // the hook runs already
             }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
             "raftkvctl playground traffic --kill-leader"
         })
 final class PlaygroundTrafficCommand extends CtlCommand {
-    private static final Duration CALL_MAX = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     @Mixin
     private PlaygroundLocation location;
@@ -66,11 +66,11 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         Playground playground = location.require(invocation.environment());
         Context context = invocation.contextStore().require(playground.name());
         TrafficGenerator.Result result;
-        Optional<String> token = invocation.givenOptions().token(context, invocation.environment());
-        try (TrafficGenerator traffic = TrafficGenerator.to(context, token, CALL_MAX)) {
+        Optional<String> token = invocation.globalOptions().token(context, invocation.environment());
+        try (TrafficGenerator traffic = TrafficGenerator.to(context, token, REQUEST_TIMEOUT)) {
             LeaderKiller kill = new LeaderKiller(
                     playground,
-                    () -> traffic.leader(context, CALL_MAX),
+                    () -> traffic.leader(context, REQUEST_TIMEOUT),
                     traffic::acknowledged,
                     parsedDuration().dividedBy(4));
             if (killLeader) {
@@ -79,22 +79,23 @@ final class PlaygroundTrafficCommand extends CtlCommand {
             result = traffic.write(
                     prefix,
                     parsedDuration(),
-                    () -> !killLeader || kill.isFollowedByAWrite(),
+                    () -> !killLeader || kill.isComplete(),
                     key -> acknowledged(key, invocation));
             if (result.acknowledged() == 0) {
-                kill.giveUp();
+                kill.cancel();
                 throw new CtlException(ExitCode.FAILURE, "no write was acknowledged", "raftkvctl health");
             }
             if (killLeader) {
-                tell(kill.await(), result, invocation);
+                reportFailover(kill.await(), result, invocation);
             }
         }
-        invocation.done(result.acknowledged() + " writes acknowledged; the longest gap between two was "
-                + HumanDuration.of(result.longestGap()));
+        invocation.success(result.acknowledged() + " writes acknowledged; the longest gap between two was "
+                + HumanDuration.format(result.longestGap()));
         return ExitCode.OK;
     }
 
-    private static void tell(LeaderKiller.KillResult kill, TrafficGenerator.Result result, Invocation invocation) {
+    private static void reportFailover(
+            LeaderKiller.KillResult kill, TrafficGenerator.Result result, Invocation invocation) {
         long after = result.acknowledged() - kill.writesBefore();
         if (after == 0) {
             throw new CtlException(
@@ -102,7 +103,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                     "no write was acknowledged after " + kill.nodeId() + ", the leader, was killed",
                     "try a longer --duration");
         }
-        invocation.done(kill.nodeId() + ", the leader, was killed after " + kill.writesBefore() + " writes; " + after
+        invocation.success(kill.nodeId() + ", the leader, was killed after " + kill.writesBefore() + " writes; " + after
                 + " followed");
     }
 
@@ -120,7 +121,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
      */
     static final class TrafficGenerator implements AutoCloseable {
         private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
-        private static final Duration LONGER_MAX = Duration.ofMinutes(2);
+        private static final Duration MAX_OVERRUN = Duration.ofMinutes(2);
 
         private final List<AgentClient> agents;
         private volatile long acknowledged;
@@ -132,10 +133,10 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         /** @param longestGap the longest time between two acknowledged writes that followed each other */
         record Result(long acknowledged, Duration longestGap) {}
 
-        /** @param callAtMost how long to wait for one agent before the next is asked */
-        static TrafficGenerator to(Context context, Optional<String> token, Duration callAtMost) {
+        /** @param requestTimeout how long to wait for one agent before the next is asked */
+        static TrafficGenerator to(Context context, Optional<String> token, Duration requestTimeout) {
             return new TrafficGenerator(context.endpoints().stream()
-                    .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, callAtMost))
+                    .map(url -> AgentClient.of(context.withEndpoints(List.of(url)), token, requestTimeout))
                     .toList());
         }
 
@@ -145,8 +146,8 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         }
 
         /** @throws CtlException when no agent knows a leader */
-        String leader(Context context, Duration atMost) {
-            try (AgentClient client = AgentClient.of(context, Optional.empty(), atMost)) {
+        String leader(Context context, Duration timeout) {
+            try (AgentClient client = AgentClient.of(context, Optional.empty(), timeout)) {
                 return client.leader().leader();
             }
         }
@@ -154,22 +155,22 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         /**
          * Repeating a write is harmless here: the same key gets the same value.
          *
-         * @param enough asked when the duration is over; while it says no, writing goes on for a bounded time: a
+         * @param canStop asked when the duration is over; while it says no, writing goes on for a bounded time: a
          *     failover may take longer than the duration, and its end is what the caller wants to see
          */
-        Result write(String prefix, Duration duration, BooleanSupplier enough, Consumer<String> onAcknowledged) {
+        Result write(String prefix, Duration duration, BooleanSupplier canStop, Consumer<String> onAcknowledged) {
             Deadline end = Deadline.in(duration);
-            Deadline latestEnd = Deadline.in(duration.plus(LONGER_MAX));
+            Deadline latestEnd = Deadline.in(duration.plus(MAX_OVERRUN));
             long lastNanos = System.nanoTime();
             long longestNanos = 0;
             long count = 0;
             int agent = 0;
-            while (!end.isOver() || (!enough.getAsBoolean() && !latestEnd.isOver())) {
+            while (!end.isExpired() || (!canStop.getAsBoolean() && !latestEnd.isExpired())) {
                 String key = String.format("%s%08d", prefix, count + 1);
                 byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
                 try {
                     agents.get(agent).put(bytes, bytes, WriteCondition.ALWAYS);
-                } catch (CtlException tryTheNext) {
+                } catch (CtlException failure) {
                     agent = (agent + 1) % agents.size();
                     latestEnd.pause(PAUSE_AFTER_FAILURE);
                     continue;
@@ -197,7 +198,7 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         private final Playground playground;
         private final Supplier<String> leader;
         private final LongSupplier acknowledged;
-        private final Duration firstWait;
+        private final Duration killDelay;
         private final Thread thread = new Thread(this::run, "leader-kill");
         private volatile Optional<KillResult> done = Optional.empty();
         private volatile Optional<Exception> failure = Optional.empty();
@@ -205,12 +206,12 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         /** @param writesBefore how many writes had been acknowledged when the leader was dead */
         record KillResult(String nodeId, long writesBefore) {}
 
-        /** @param firstWait how long writes go on undisturbed, from the first acknowledged one */
-        LeaderKiller(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration firstWait) {
+        /** @param killDelay how long writes go on undisturbed, from the first acknowledged one */
+        LeaderKiller(Playground playground, Supplier<String> leader, LongSupplier acknowledged, Duration killDelay) {
             this.playground = playground;
             this.leader = leader;
             this.acknowledged = acknowledged;
-            this.firstWait = firstWait;
+            this.killDelay = killDelay;
             thread.setDaemon(true);
         }
 
@@ -235,13 +236,13 @@ final class PlaygroundTrafficCommand extends CtlCommand {
         }
 
         /** Whether there is nothing more to wait for: a write succeeded after the kill, or the kill failed. */
-        boolean isFollowedByAWrite() {
+        boolean isComplete() {
             return failure.isPresent()
                     || done.filter(kill -> acknowledged.getAsLong() > kill.writesBefore())
                             .isPresent();
         }
 
-        void giveUp() {
+        void cancel() {
             thread.interrupt();
         }
 
@@ -250,11 +251,11 @@ final class PlaygroundTrafficCommand extends CtlCommand {
                 while (acknowledged.getAsLong() == 0) {
                     Thread.sleep(POLL_MILLIS);
                 }
-                Thread.sleep(firstWait.toMillis());
+                Thread.sleep(killDelay.toMillis());
                 String id = leader.get();
                 playground.kill(playground.node(id));
                 done = Optional.of(new KillResult(id, acknowledged.getAsLong()));
-            } catch (InterruptedException givenUp) {
+            } catch (InterruptedException canceled) {
                 Thread.currentThread().interrupt();
             } catch (IOException | CtlException e) {
                 failure = Optional.of(e);

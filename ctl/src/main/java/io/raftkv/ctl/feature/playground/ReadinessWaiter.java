@@ -16,18 +16,18 @@ import java.util.function.Predicate;
 
 /** Waits until agents answer on {@code /ready} that they serve. */
 final class ReadinessWaiter {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long POLL_MILLIS = 50;
 
     private final Playground playground;
-    private final Duration atMost;
+    private final Duration timeout;
     private final Deadline deadline;
 
-    /** @param atMost from now on, for all nodes together */
-    ReadinessWaiter(Playground playground, Duration atMost) {
+    /** @param timeout from now on, for all nodes together */
+    ReadinessWaiter(Playground playground, Duration timeout) {
         this.playground = playground;
-        this.atMost = atMost;
-        this.deadline = Deadline.in(atMost);
+        this.timeout = timeout;
+        this.deadline = Deadline.in(timeout);
     }
 
     /** @throws CtlException when the agent ended, or is not ready in time; with the end of its log */
@@ -36,8 +36,8 @@ final class ReadinessWaiter {
     }
 
     /** The same, for an agent that answers at all: without a majority none is ever ready. */
-    void awaitAnswer(PlaygroundNode node) throws IOException {
-        await(node, this::answers);
+    void awaitResponse(PlaygroundNode node) throws IOException {
+        await(node, this::responds);
     }
 
     /**
@@ -47,7 +47,7 @@ final class ReadinessWaiter {
      * @param node one that is ready; it is asked about all
      */
     void awaitAllVoting(PlaygroundNode node) throws IOException {
-        await(node, this::saysThatAllVote);
+        await(node, this::reportsAllVoters);
     }
 
     private void await(PlaygroundNode node, Predicate<PlaygroundNode> condition) throws IOException {
@@ -57,56 +57,56 @@ final class ReadinessWaiter {
                         ExitCode.INTERRUPTED, "interrupted: the agents that were started are stopped again");
             }
             if (playground.stateOf(node) == PlaygroundNodeState.DOWN) {
-                throw new CtlException(ExitCode.FAILURE, node.id() + " exited during startup" + endOfLog(node));
+                throw new CtlException(ExitCode.FAILURE, node.id() + " exited during startup" + logTail(node));
             }
-            Optional<String> fence = fence(node);
-            if (fence.isPresent()) {
+            Optional<String> fenceReason = fenceReason(node);
+            if (fenceReason.isPresent()) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        node.id() + " is running but is fenced: " + fence.get(),
+                        node.id() + " is running but is fenced: " + fenceReason.get(),
                         RejoinAdvice.of(node.id()));
             }
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        node.id() + " is not ready after " + atMost.toSeconds() + "s" + endOfLog(node));
+                        node.id() + " is not ready after " + timeout.toSeconds() + "s" + logTail(node));
             }
             pause();
         }
     }
 
-    private String endOfLog(PlaygroundNode node) throws IOException {
-        return "; its log ends with\n" + playground.filesOf(node).endOfLog();
+    private String logTail(PlaygroundNode node) throws IOException {
+        return "; its log ends with\n" + playground.filesOf(node).logTail();
     }
 
     /** @return empty as long as it does not answer */
-    private <T> Optional<T> ask(PlaygroundNode node, Function<AgentClient, T> question) {
-        Context itself = playground.filesOf(node).contextOf(node);
-        try (AgentClient agent = AgentClient.of(itself, Optional.empty(), ANSWER_MAX)) {
-            return Optional.of(question.apply(agent));
+    private <T> Optional<T> query(PlaygroundNode node, Function<AgentClient, T> request) {
+        Context nodeContext = playground.filesOf(node).contextOf(node);
+        try (AgentClient agent = AgentClient.of(nodeContext, Optional.empty(), RESPONSE_TIMEOUT)) {
+            return Optional.of(request.apply(agent));
         } catch (CtlException notYet) {
             return Optional.empty();
         }
     }
 
     boolean isReady(PlaygroundNode node) {
-        return ask(node, AgentClient::isReady).orElse(false);
+        return query(node, AgentClient::isReady).orElse(false);
     }
 
     /** Why it will never be ready, however long anybody waits. */
-    private Optional<String> fence(PlaygroundNode node) {
-        return ask(node, AgentClient::health).map(LegacyHealthParser::problems).orElse(List.of()).stream()
+    private Optional<String> fenceReason(PlaygroundNode node) {
+        return query(node, AgentClient::health).map(LegacyHealthParser::problems).orElse(List.of()).stream()
                 .filter(RejoinAdvice::isNeeded)
-                .map(RejoinAdvice::fact)
+                .map(RejoinAdvice::describeProblem)
                 .findFirst();
     }
 
-    private boolean answers(PlaygroundNode node) {
-        return ask(node, agent -> node.id().equals(agent.health().nodeId())).orElse(false);
+    private boolean responds(PlaygroundNode node) {
+        return query(node, agent -> node.id().equals(agent.health().nodeId())).orElse(false);
     }
 
-    private boolean saysThatAllVote(PlaygroundNode node) {
-        long voting = ask(node, agent -> agent.nodes().nodes()).orElse(List.of()).stream()
+    private boolean reportsAllVoters(PlaygroundNode node) {
+        long voting = query(node, agent -> agent.nodes().nodes()).orElse(List.of()).stream()
                 .filter(member -> "Voter".equals(member.suffrage()))
                 .count();
         return voting == playground.nodes().size();

@@ -27,21 +27,21 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
             NodeDirectory files = playground.filesOf(node);
             NodeEntry entry = NodeEntry.local(node.id(), node.secureUrl(), files.data());
             entries.add(entry);
-            certificates.give(entry, List.of());
-            List<ConfigEdit> edits = new ArrayList<>(SecurityMode.OPEN.editsTo(
-                    SecurityMode.CLOSED,
+            certificates.issue(entry, List.of());
+            List<ConfigEdit> edits = new ArrayList<>(SecurityMode.UNSECURED.editsTo(
+                    SecurityMode.SECURED,
                     new NodeTlsSettings(
                             certificates.nodeFile(entry), certificates.caFile(entry), ClusterCertificates.PEER_NAME)));
             if (playground.nodes().size() > 1) {
-                edits.add(new ConfigEdit("raft.join_addr", others(node)));
+                edits.add(new ConfigEdit("raft.join_addr", joinAddresses(node)));
             }
             Path config = files.config();
             Files.writeString(config, ConfigEdit.apply(config.toString(), Files.readString(config), edits));
         }
-        JwtSecret.forAll(invocation.hosts(), entries).act(ProgressListener.NONE);
+        JwtSecret.distributionStep(invocation.hosts(), entries).execute(ProgressListener.NONE);
     }
 
-    private String others(PlaygroundNode node) {
+    private String joinAddresses(PlaygroundNode node) {
         return playground.nodes().stream()
                 .filter(other -> !other.equals(node))
                 .map(PlaygroundNode::secureUrl)
@@ -53,7 +53,7 @@ record SecuredPlaygroundSetup(Invocation invocation, Playground playground) {
         invocation.useContext(invocation.contextStore().require(playground.name()));
         invocation
                 .login()
-                .throughHostOf(NodeArgument.entry(
+                .viaHost(NodeArgument.entry(
                         invocation.context(), playground.nodes().get(0).id()));
     }
 

@@ -31,7 +31,7 @@ final class BackupInventory {
     }
 
     /** @throws CtlException if the option names no repository */
-    PartialResult<ClusterBackupSummary> of(RepositoryOption option) {
+    PartialResult<ClusterBackupSummary> collect(RepositoryOption option) {
         NamedRepository first;
         try {
             first = option.location(invocation);
@@ -39,10 +39,10 @@ final class BackupInventory {
             if (option.isGiven() || e.exitCode() != ExitCode.USAGE) {
                 throw e;
             }
-            String why = e.getMessage() + " (--repo)";
+            String reason = e.getMessage() + " (--repo)";
             return invocation.contextStore().repositories().isEmpty()
-                    ? PartialResult.absent(why)
-                    : PartialResult.failure(why);
+                    ? PartialResult.absent(reason)
+                    : PartialResult.failure(reason);
         }
         if (cluster.isEmpty()) {
             return PartialResult.failure(
@@ -50,24 +50,25 @@ final class BackupInventory {
         }
         List<NamedRepository> all = new ArrayList<>(List.of(first));
         all.addAll(ScheduledRuns.copyTargets(invocation.environment(), RepositoryOption.owner(invocation, first)));
-        List<ClusterBackupSummary> found = new ArrayList<>();
+        List<ClusterBackupSummary> summaries = new ArrayList<>();
         List<String> gaps = new ArrayList<>();
         for (NamedRepository each : all) {
             try {
-                found.add(read(each, option.isGiven() ? " --repo " + typed(first) : "", !each.equals(first)));
+                summaries.add(
+                        read(each, option.isGiven() ? " --repo " + repoArgument(first) : "", !each.equals(first)));
             } catch (IOException | CtlException e) {
-                gaps.add("repository " + each.name() + ": " + ReportCollector.words(e));
+                gaps.add("repository " + each.name() + ": " + ReportCollector.describe(e));
             }
         }
-        return new PartialResult<>(found, gaps, !gaps.isEmpty(), !found.isEmpty());
+        return new PartialResult<>(summaries, gaps, !gaps.isEmpty(), !summaries.isEmpty());
     }
 
     /** Without the settings of its address. */
-    private String typed(NamedRepository repository) {
+    private String repoArgument(NamedRepository repository) {
         boolean named = invocation.contextStore().repositories().contains(repository);
         return named
                 ? repository.name()
-                : HostCommand.of(repository.address().key()).line();
+                : HostCommand.of(repository.address().key()).toShellLine();
     }
 
     /** Why a run or a drill failed is left out: that may name a key. */
@@ -79,14 +80,14 @@ final class BackupInventory {
                 location.name(),
                 option,
                 copy,
-                repository.proven().stream()
+                repository.verifiedEntries().stream()
                         .filter(entry -> entry.clusterId().equals(id))
                         .map(entry -> new ReportedBackup(
                                 Instant.ofEpochMilli(entry.createdMillis()), entry.sizeBytes(), entry.parent() == null))
                         .toList(),
                 CatalogEntry.newest(repository.ofCluster(id))
                         .map(CatalogEntry::id)
-                        .filter(repository.flaws()::containsKey),
+                        .filter(repository.problems()::containsKey),
                 repository.lastRun().filter(run -> run.exitCode() != 0).isPresent(),
                 time(drills.good()),
                 time(drills.failed()),

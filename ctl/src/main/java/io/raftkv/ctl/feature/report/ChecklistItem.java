@@ -24,18 +24,18 @@ enum ChecklistItem {
 
     private final Cadence cadence;
     private final String title;
-    private final String page;
+    private final String runbook;
 
-    ChecklistItem(Cadence cadence, String title, String page) {
+    ChecklistItem(Cadence cadence, String title, String runbook) {
         this.cadence = cadence;
         this.title = title;
-        this.page = page;
+        this.runbook = runbook;
     }
 
     /** @throws IllegalArgumentException if no item has this id */
-    static ChecklistItem named(String id) {
+    static ChecklistItem fromId(String id) {
         return Stream.of(values())
-                .filter(chore -> chore.name().equalsIgnoreCase(id.strip()))
+                .filter(checklistItem -> checklistItem.name().equalsIgnoreCase(id.strip()))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no item '" + id + "'; choose from "
                         + String.join(", ", new ChecklistItemIds().all())));
@@ -49,13 +49,13 @@ enum ChecklistItem {
         return title;
     }
 
-    boolean isByHand() {
+    boolean isManual() {
         return this == DOCS || cadence == Cadence.QUARTERLY;
     }
 
     /** As {@code runbook show} takes it. */
-    String page() {
-        return page;
+    String runbook() {
+        return runbook;
     }
 
     @JsonValue

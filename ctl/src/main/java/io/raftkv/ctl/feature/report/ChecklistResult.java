@@ -29,13 +29,14 @@ record ChecklistResult(
         String page) {
 
     /** Whether a person has something to do, now or later. */
-    boolean needsPage() {
+    boolean needsRunbook() {
         return verdict == ChecklistVerdict.DUE || byHand;
     }
 
     ChecklistResult withOptions(String options) {
-        List<String> whole = actions.stream().map(action -> action + options).toList();
+        List<String> fullCommands =
+                actions.stream().map(action -> action + options).toList();
         return new ChecklistResult(
-                id, cadence, title, verdict, figure, trend, next, reasons, notSeen, whole, byHand, page);
+                id, cadence, title, verdict, figure, trend, next, reasons, notSeen, fullCommands, byHand, page);
     }
 }

@@ -8,47 +8,47 @@ import java.util.stream.Stream;
 
 /** An item while it is being looked at. Its verdict is the most urgent one that anything gave. */
 final class ChecklistResultBuilder {
-    private final ChecklistItem chore;
-    private final List<String> figures = new ArrayList<>();
+    private final ChecklistItem checklistItem;
+    private final List<String> summaries = new ArrayList<>();
     private final List<String> trends = new ArrayList<>();
     private final List<String> due = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Set<String> notSeen = new LinkedHashSet<>();
+    private final Set<String> unchecked = new LinkedHashSet<>();
     private final Set<String> actions = new LinkedHashSet<>();
     private ChecklistVerdict verdict = ChecklistVerdict.GOOD;
     private String next;
 
-    ChecklistResultBuilder(ChecklistItem chore) {
-        this.chore = chore;
+    ChecklistResultBuilder(ChecklistItem checklistItem) {
+        this.checklistItem = checklistItem;
     }
 
-    ChecklistItem chore() {
-        return chore;
+    ChecklistItem checklistItem() {
+        return checklistItem;
     }
 
-    void figure(String words) {
-        figures.add(words);
+    void summary(String text) {
+        summaries.add(text);
     }
 
-    void trend(String words) {
-        trends.add(words);
+    void trend(String text) {
+        trends.add(text);
     }
 
     void due(String reason, String... commands) {
         due.add(reason);
         actions.addAll(List.of(commands));
-        atLeast(ChecklistVerdict.DUE);
+        raiseVerdict(ChecklistVerdict.DUE);
     }
 
     void note(String reason, String... commands) {
         notes.add(reason);
         actions.addAll(List.of(commands));
-        atLeast(ChecklistVerdict.NOTE);
+        raiseVerdict(ChecklistVerdict.NOTE);
     }
 
-    void notSeen(List<String> reasons) {
-        notSeen.addAll(reasons);
-        atLeast(reasons.isEmpty() ? ChecklistVerdict.GOOD : ChecklistVerdict.UNKNOWN);
+    void unchecked(List<String> reasons) {
+        unchecked.addAll(reasons);
+        raiseVerdict(reasons.isEmpty() ? ChecklistVerdict.GOOD : ChecklistVerdict.UNKNOWN);
     }
 
     void next(String task) {
@@ -56,26 +56,26 @@ final class ChecklistResultBuilder {
     }
 
     void later() {
-        atLeast(ChecklistVerdict.LATER);
+        raiseVerdict(ChecklistVerdict.LATER);
     }
 
-    private void atLeast(ChecklistVerdict other) {
+    private void raiseVerdict(ChecklistVerdict other) {
         verdict = other.compareTo(verdict) < 0 ? other : verdict;
     }
 
-    ChecklistResult item() {
+    ChecklistResult build() {
         return new ChecklistResult(
-                chore,
-                chore.cadence(),
-                chore.title(),
+                checklistItem,
+                checklistItem.cadence(),
+                checklistItem.title(),
                 verdict,
-                figures.isEmpty() ? null : String.join("; ", figures),
+                summaries.isEmpty() ? null : String.join("; ", summaries),
                 trends.isEmpty() ? null : String.join("; ", trends),
                 next,
                 Stream.concat(due.stream(), notes.stream()).toList(),
-                List.copyOf(notSeen),
+                List.copyOf(unchecked),
                 List.copyOf(actions),
-                chore.isByHand(),
-                chore.page());
+                checklistItem.isManual(),
+                checklistItem.runbook());
     }
 }

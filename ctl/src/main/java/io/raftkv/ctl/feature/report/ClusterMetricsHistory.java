@@ -26,25 +26,25 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
             List.of(HistoryMetric.GETS, HistoryMetric.PUTS, HistoryMetric.DELETES, HistoryMetric.LISTS);
     static final List<HistoryMetric> FAILURES = List.of(HistoryMetric.REFUSALS, HistoryMetric.ERRORS);
 
-    static ClusterMetricsHistory of(HistoryResolution step, List<NodeHistory> pasts) {
+    static ClusterMetricsHistory of(HistoryResolution historyResolution, List<NodeHistory> histories) {
         SortedMap<String, List<HistorySample>> nodes = new TreeMap<>();
-        pasts.forEach(past -> nodes.put(past.id(), past.samples()));
-        return new ClusterMetricsHistory(step, nodes);
+        histories.forEach(nodeHistory -> nodes.put(nodeHistory.id(), nodeHistory.samples()));
+        return new ClusterMetricsHistory(historyResolution, nodes);
     }
 
     /** The samples that begin at this time or later. */
     ClusterMetricsHistory from(Instant time) {
-        return only(sample -> !sample.time().isBefore(time));
+        return filter(sample -> !sample.time().isBefore(time));
     }
 
     ClusterMetricsHistory before(Instant time) {
-        return only(sample -> sample.time().isBefore(time));
+        return filter(sample -> sample.time().isBefore(time));
     }
 
-    private ClusterMetricsHistory only(Predicate<HistorySample> wanted) {
+    private ClusterMetricsHistory filter(Predicate<HistorySample> predicate) {
         SortedMap<String, List<HistorySample>> part = new TreeMap<>();
         nodes.forEach(
-                (id, samples) -> part.put(id, samples.stream().filter(wanted).toList()));
+                (id, samples) -> part.put(id, samples.stream().filter(predicate).toList()));
         return new ClusterMetricsHistory(step, part);
     }
 
@@ -62,19 +62,20 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
     }
 
     /** For each minute or hour in which any node ran, the highest figure of all nodes. */
-    NavigableMap<Instant, Long> highest(HistoryMetric measure) {
-        return merged(sample -> sample.get(measure), Math::max);
+    NavigableMap<Instant, Long> highest(HistoryMetric historyMetric) {
+        return merged(sample -> sample.get(historyMetric), Math::max);
     }
 
-    private NavigableMap<Instant, Long> merged(ToLongFunction<HistorySample> figure, BinaryOperator<Long> both) {
+    private NavigableMap<Instant, Long> merged(ToLongFunction<HistorySample> extractor, BinaryOperator<Long> combiner) {
         NavigableMap<Instant, Long> merged = new TreeMap<>();
         nodes.values()
-                .forEach(samples -> samples.forEach(each -> merged.merge(each.time(), figure.applyAsLong(each), both)));
+                .forEach(samples ->
+                        samples.forEach(each -> merged.merge(each.time(), extractor.applyAsLong(each), combiner)));
         return merged;
     }
 
     /** The median of a time, over the minutes or hours in which there was something to measure; 0 without any. */
-    long usual(HistoryMetric time) {
+    long median(HistoryMetric time) {
         List<Long> sorted = highest(time).values().stream()
                 .filter(micros -> micros > 0)
                 .sorted()
@@ -82,8 +83,8 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
         return sorted.isEmpty() ? 0 : sorted.get((sorted.size() - 1) / 2);
     }
 
-    Optional<Map.Entry<Instant, Long>> peak(HistoryMetric measure) {
-        return highest(measure).entrySet().stream()
+    Optional<Map.Entry<Instant, Long>> peak(HistoryMetric historyMetric) {
+        return highest(historyMetric).entrySet().stream()
                 .filter(each -> each.getValue() > 0)
                 .max(Map.Entry.comparingByValue());
     }
@@ -100,15 +101,15 @@ record ClusterMetricsHistory(HistoryResolution step, SortedMap<String, List<Hist
     }
 
     /** By how much a state has changed in a week, on average; empty for less than a day. */
-    Optional<Long> perWeek(HistoryMetric state) {
-        NavigableMap<Instant, Long> figures = highest(state);
-        long hours = figures.isEmpty()
+    Optional<Long> changePerWeek(HistoryMetric gauge) {
+        NavigableMap<Instant, Long> values = highest(gauge);
+        long hours = values.isEmpty()
                 ? 0
-                : Duration.between(figures.firstKey(), figures.lastKey()).toHours();
+                : Duration.between(values.firstKey(), values.lastKey()).toHours();
         if (hours < Duration.ofDays(1).toHours()) {
             return Optional.empty();
         }
-        long change = figures.lastEntry().getValue() - figures.firstEntry().getValue();
+        long change = values.lastEntry().getValue() - values.firstEntry().getValue();
         return Optional.of(
                 Math.round((double) change / hours * Duration.ofDays(7).toHours()));
     }

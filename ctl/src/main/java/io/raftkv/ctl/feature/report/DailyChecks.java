@@ -14,12 +14,12 @@ import java.util.NavigableMap;
 /** Alerts, errors and disk space. */
 final class DailyChecks extends MaintenanceChecks {
     /** As in the alert {@code HighErrorRate}. */
-    private static final double FAILING_SHARE = 0.05;
+    private static final double ERROR_RATE_THRESHOLD = 0.05;
     /** Fewer in an hour are what an ordinary change of leader costs. */
     private static final int FAILURES_MIN = 100;
 
-    DailyChecks(ReportData facts) {
-        super(facts);
+    DailyChecks(ReportData reportData) {
+        super(reportData);
     }
 
     @Override
@@ -29,74 +29,77 @@ final class DailyChecks extends MaintenanceChecks {
 
     private ChecklistResult alerts() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ALERTS);
-        item.figure(
-                "the cluster is currently " + facts.status().verdict().name().toLowerCase(Locale.ROOT));
-        facts.status().findings().stream()
+        item.summary("the cluster is currently "
+                + reportData.status().verdict().name().toLowerCase(Locale.ROOT));
+        reportData.status().findings().stream()
                 .filter(finding -> finding.isFailure() && !isAboutDisk(finding))
-                .forEach(finding -> item.due(words(finding), "raftkvctl doctor"));
-        item.notSeen(facts.alerts().gaps());
-        if (facts.alerts().isBlind()) {
-            return item.item();
+                .forEach(finding -> item.due(describe(finding), "raftkvctl doctor"));
+        item.unchecked(reportData.alerts().gaps());
+        if (reportData.alerts().isBlind()) {
+            return item.build();
         }
-        List<FiredAlert> all = facts.alerts().found();
-        List<FiredAlert> fired = firedSince(facts.period().since());
-        item.figure(MaintenanceReportFormat.count(fired.size(), "alert") + " fired"
+        List<FiredAlert> all = reportData.alerts().found();
+        List<FiredAlert> fired = firedSince(reportData.period().since());
+        item.summary(MaintenanceReportFormat.count(fired.size(), "alert") + " fired"
                 + (fired.isEmpty()
                         ? ""
-                        : ": " + MaintenanceReportFormat.tally(fired.stream().map(FiredAlert::name))));
-        compare(item, "alert", all.stream().map(FiredAlert::since).toList());
+                        : ": "
+                                + MaintenanceReportFormat.byFrequency(
+                                        fired.stream().map(FiredAlert::name))));
+        addTrend(item, "alert", all.stream().map(FiredAlert::since).toList());
         all.stream()
                 .filter(alert -> alert.until() == null)
                 .forEach(alert -> item.due(
                         alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject())
-                                + " has been firing since " + facts.minute(alert.since()),
+                                + " has been firing since " + reportData.minute(alert.since()),
                         "raftkvctl doctor"));
-        firedSince(lookBack(ChecklistItem.ALERTS)).stream()
+        firedSince(lookbackStart(ChecklistItem.ALERTS)).stream()
                 .filter(alert -> alert.until() != null)
                 .max(Comparator.comparing(FiredAlert::until))
-                .ifPresent(last -> happened(
+                .ifPresent(last -> reportEvent(
                         item,
                         last.until(),
-                        last.name() + " fired until " + facts.minute(last.until()),
-                        timeline(last.since())));
-        return item.item();
+                        last.name() + " fired until " + reportData.minute(last.until()),
+                        timelineCommand(last.since())));
+        return item.build();
     }
 
     private List<FiredAlert> firedSince(Instant time) {
-        return facts.alerts().found().stream()
+        return reportData.alerts().found().stream()
                 .filter(alert -> alert.until() == null || alert.until().isAfter(time))
                 .toList();
     }
 
     private ChecklistResult errors() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.ERRORS);
-        happened(item, ReportEventKind.FAULT);
+        reportEvent(item, ReportEventKind.FAULT);
         // A node that died records that when it starts again.
-        item.notSeen(facts.pasts().found().stream()
-                .filter(past -> !facts.status().require(past.id()).isUp())
-                .map(past -> past.id() + ": the node is down")
+        item.unchecked(reportData.pasts().found().stream()
+                .filter(nodeHistory ->
+                        !reportData.status().require(nodeHistory.id()).isUp())
+                .map(nodeHistory -> nodeHistory.id() + ": the node is down")
                 .toList());
         if (!hasHistory(item)) {
-            return item.item();
+            return item.build();
         }
-        ClusterMetricsHistory current = facts.current();
-        item.figure(failures(current));
-        facts.before().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
+        ClusterMetricsHistory current = reportData.current();
+        item.summary(failures(current));
+        reportData.previousPeriod().ifPresent(before -> item.trend(failures(before) + " in the previous period"));
         ClusterMetricsHistory hours =
-                facts.hours().from(HistoryResolution.HOUR.startOf(lookBack(ChecklistItem.ERRORS)));
+                reportData.hours().from(HistoryResolution.HOUR.startOf(lookbackStart(ChecklistItem.ERRORS)));
         NavigableMap<Instant, Long> served = hours.sums(ClusterMetricsHistory.REQUESTS);
         hours.sums(ClusterMetricsHistory.FAILURES).descendingMap().entrySet().stream()
                 .filter(hour -> hour.getValue() >= FAILURES_MIN
-                        && hour.getValue() > FAILING_SHARE * (hour.getValue() + served.get(hour.getKey())))
+                        && hour.getValue() > ERROR_RATE_THRESHOLD * (hour.getValue() + served.get(hour.getKey())))
                 .findFirst()
-                .ifPresent(hour -> happened(
+                .ifPresent(hour -> reportEvent(
                         item,
                         hour.getKey(),
                         MaintenanceReportFormat.number(hour.getValue())
                                 + " requests failed or were rejected in the hour starting "
-                                + facts.minute(hour.getKey()),
-                        timeline(hour.getKey())));
-        return item.item();
+                                + reportData.minute(hour.getKey()),
+                        timelineCommand(hour.getKey())));
+        return item.build();
     }
 
     private static String failures(ClusterMetricsHistory history) {
@@ -106,8 +109,8 @@ final class DailyChecks extends MaintenanceChecks {
 
     private ChecklistResult disk() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.DISK);
-        List<NodeStatus> nodes = facts.status().nodes();
-        item.notSeen(nodes.stream()
+        List<NodeStatus> nodes = reportData.status().nodes();
+        item.unchecked(nodes.stream()
                 .filter(node -> node.diskFreeBytes() == null)
                 .map(node -> node.id() + ": free disk space is unknown")
                 .toList());
@@ -115,32 +118,33 @@ final class DailyChecks extends MaintenanceChecks {
                 .filter(node -> node.diskFreeBytes() != null)
                 .min(Comparator.comparing(NodeStatus::diskFreeBytes))
                 .ifPresent(node -> {
-                    item.figure(node.id() + " has " + MaintenanceReportFormat.bytes(node.diskFreeBytes()) + " free ("
+                    item.summary(node.id() + " has " + MaintenanceReportFormat.bytes(node.diskFreeBytes()) + " free ("
                             + node.diskUsedPercent() + "% used)"
                             + (nodes.size() > 1 ? ", the least of all nodes" : ""));
-                    facts.current()
+                    reportData
+                            .current()
                             .ofNode(node.id())
-                            .perWeek(HistoryMetric.FREE_BYTES)
+                            .changePerWeek(HistoryMetric.FREE_BYTES)
                             .ifPresent(change -> item.trend("free space " + (change > 0 ? "up" : "down") + " "
                                     + MaintenanceReportFormat.bytes(Math.abs(change)) + " per week"));
                 });
-        for (ClusterFinding finding : facts.status().findings()) {
+        for (ClusterFinding finding : reportData.status().findings()) {
             if (isAboutDisk(finding) && finding.isFailure()) {
-                item.due(words(finding), "raftkvctl doctor");
+                item.due(describe(finding), "raftkvctl doctor");
             } else if (isAboutDisk(finding)) {
-                item.note(words(finding));
+                item.note(describe(finding));
             }
         }
-        happened(item, ReportEventKind.ROOM);
-        return item.item();
+        reportEvent(item, ReportEventKind.ROOM);
+        return item.build();
     }
 
     private static boolean isAboutDisk(ClusterFinding finding) {
         return finding.code().equals("DISK") || finding.code().equals("DISK_RESERVE");
     }
 
-    private static String words(ClusterFinding finding) {
+    private static String describe(ClusterFinding finding) {
         return (finding.node() == null ? "" : finding.node() + ": ")
-                + MaintenanceReportFormat.discreet(finding.evidence());
+                + MaintenanceReportFormat.redact(finding.evidence());
     }
 }

@@ -9,7 +9,7 @@ final class HtmlFormat {
 
     /** Stays text, also within an attribute in double quotes. */
     static String text(String text) {
-        return TerminalEscaper.ofMessage(text)
+        return TerminalEscaper.escapeMessage(text)
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

@@ -15,21 +15,21 @@ import java.util.stream.Stream;
 
 /** What the checks of the four lists share. */
 abstract class MaintenanceChecks {
-    final ReportData facts;
+    final ReportData reportData;
 
-    MaintenanceChecks(ReportData facts) {
-        this.facts = facts;
+    MaintenanceChecks(ReportData reportData) {
+        this.reportData = reportData;
     }
 
     /** In the order of {@link ChecklistItem}. */
     abstract List<ChecklistResult> items();
 
-    static String signOff(ChecklistItem chore) {
-        return "raftkvctl report --done " + chore;
+    static String signOffCommand(ChecklistItem checklistItem) {
+        return "raftkvctl report --done " + checklistItem;
     }
 
     /** Shows what happened around a time. */
-    static String timeline(Instant time) {
+    static String timelineCommand(Instant time) {
         Instant hour = HistoryResolution.HOUR.startOf(time);
         return "raftkvctl timeline --since " + hour.minus(Duration.ofHours(1)) + " --until "
                 + hour.plus(Duration.ofHours(2));
@@ -39,46 +39,49 @@ abstract class MaintenanceChecks {
      * Something that happened cannot be repaired, only looked into. So it is due for one round of its list or until it is
      * signed off, and a note after that.
      */
-    void happened(ChecklistResultBuilder item, Instant time, String words, String command) {
-        if (time.isBefore(facts.openSince(item.chore()))) {
-            item.note(words, command);
+    void reportEvent(ChecklistResultBuilder item, Instant time, String description, String command) {
+        if (time.isBefore(reportData.openSince(item.checklistItem()))) {
+            item.note(description, command);
         } else {
-            item.due(words, command, signOff(item.chore()));
+            item.due(description, command, signOffCommand(item.checklistItem()));
         }
     }
 
     /** The start of the period, or of this round of the item's list if that is earlier. */
-    Instant lookBack(ChecklistItem chore) {
-        Instant open = facts.openSince(chore);
-        return open.isBefore(facts.period().since()) ? open : facts.period().since();
+    Instant lookbackStart(ChecklistItem checklistItem) {
+        Instant open = reportData.openSince(checklistItem);
+        return open.isBefore(reportData.period().since())
+                ? open
+                : reportData.period().since();
     }
 
     /** Each kind of event of each node once, with its last time. */
-    void happened(ChecklistResultBuilder item, ReportEventKind kind) {
-        Map<String, List<ReportEvent>> alike = facts.happenings(lookBack(item.chore())).stream()
+    void reportEvent(ChecklistResultBuilder item, ReportEventKind kind) {
+        Map<String, List<ReportEvent>> groups = reportData.events(lookbackStart(item.checklistItem())).stream()
                 .filter(each -> each.kind() == kind)
                 .collect(Collectors.groupingBy(ReportEvent::words, LinkedHashMap::new, Collectors.toList()));
-        alike.forEach((words, all) -> {
+        groups.forEach((description, all) -> {
             Instant last = all.get(all.size() - 1).time();
-            String often =
+            String frequency =
                     all.size() == 1 ? "" : " " + MaintenanceReportFormat.number(all.size()) + " times, most recently";
-            happened(item, last, words + often + " on " + facts.minute(last), timeline(last));
+            reportEvent(item, last, description + frequency + " on " + reportData.minute(last), timelineCommand(last));
         });
     }
 
     /** Says so if the figures from the nodes' history are incomplete; false if there are none. */
     boolean hasHistory(ChecklistResultBuilder item) {
-        item.notSeen(facts.pasts().gaps());
-        if (facts.current().isEmpty() && facts.pasts().gaps().isEmpty()) {
-            item.notSeen(List.of("the nodes have no history for this period"));
+        item.unchecked(reportData.pasts().gaps());
+        if (reportData.current().isEmpty() && reportData.pasts().gaps().isEmpty()) {
+            item.unchecked(List.of("the nodes have no history for this period"));
         }
-        return !facts.current().isEmpty();
+        return !reportData.current().isEmpty();
     }
 
     /** A count against that of the time before, for sources that are not the history. */
-    void compare(ChecklistResultBuilder item, String noun, List<Instant> times) {
-        if (!facts.begun().isAfter(facts.earlier())) {
-            TimeRange before = new TimeRange(facts.earlier(), facts.period().since());
+    void addTrend(ChecklistResultBuilder item, String noun, List<Instant> times) {
+        if (!reportData.clusterStart().isAfter(reportData.previousPeriodStart())) {
+            TimeRange before = new TimeRange(
+                    reportData.previousPeriodStart(), reportData.period().since());
             item.trend(MaintenanceReportFormat.count(
                             times.stream().filter(before::contains).count(), noun)
                     + " recorded in the previous period");
@@ -92,48 +95,48 @@ abstract class MaintenanceChecks {
      * @return when it was last done, by that or by somebody's word
      */
     Optional<Instant> lastDone(ChecklistResultBuilder item, Optional<Instant> evidence) {
-        Optional<SignOff> signed = Optional.ofNullable(facts.signOffs().get(item.chore()))
-                .filter(word -> evidence.isEmpty() || word.time().isAfter(evidence.get()));
-        signed.ifPresent(word -> item.figure("signed off on " + facts.day(word.time()) + " by " + word.by()));
+        Optional<SignOff> signed = Optional.ofNullable(reportData.signOffs().get(item.checklistItem()))
+                .filter(entry -> evidence.isEmpty() || entry.time().isAfter(evidence.get()));
+        signed.ifPresent(entry -> item.summary("signed off on " + reportData.day(entry.time()) + " by " + entry.by()));
         return signed.map(SignOff::time).or(() -> evidence);
     }
 
     /** A person's task is due one round after it was last done, or after the cluster began. */
-    void recurring(ChecklistResultBuilder item, Optional<Instant> done, String task, String... commands) {
+    void scheduleRecurring(ChecklistResultBuilder item, Optional<Instant> done, String task, String... commands) {
         if (done.isEmpty()) {
             item.later();
         }
-        oneRoundAfter(item, done.orElse(facts.begun()), task, commands);
+        scheduleAfter(item, done.orElse(reportData.clusterStart()), task, commands);
     }
 
-    private void oneRoundAfter(ChecklistResultBuilder item, Instant time, String task, String... commands) {
-        Instant next = time.plus(item.chore().cadence().length());
-        if (next.isAfter(facts.now())) {
-            item.next(task + " (due " + facts.day(next) + ")");
+    private void scheduleAfter(ChecklistResultBuilder item, Instant time, String task, String... commands) {
+        Instant next = time.plus(item.checklistItem().cadence().length());
+        if (next.isAfter(reportData.now())) {
+            item.next(task + " (due " + reportData.day(next) + ")");
 
         } else {
             item.due(
-                    "due since " + facts.day(next) + ": " + task,
-                    Stream.concat(Stream.of(commands), Stream.of(signOff(item.chore())))
+                    "due since " + reportData.day(next) + ": " + task,
+                    Stream.concat(Stream.of(commands), Stream.of(signOffCommand(item.checklistItem())))
                             .toArray(String[]::new));
         }
     }
 
     /** A person's task that is due one round after something gave cause for it. */
-    void afterCauses(ChecklistResultBuilder item, String noun, List<TaskTrigger> causes, String task) {
+    void scheduleTriggered(ChecklistResultBuilder item, String noun, List<TaskTrigger> causes, String task) {
         Optional<Instant> done = lastDone(item, Optional.empty());
         List<TaskTrigger> open = causes.stream()
-                .filter(cause -> done.isEmpty() || cause.time().isAfter(done.get()))
+                .filter(taskTrigger -> done.isEmpty() || taskTrigger.time().isAfter(done.get()))
                 .toList();
         String since = done.isPresent() ? " since then" : " recorded";
         if (open.isEmpty()) {
-            item.figure(MaintenanceReportFormat.count(0, noun) + since);
+            item.summary(MaintenanceReportFormat.count(0, noun) + since);
             return;
         }
-        item.figure(MaintenanceReportFormat.count(open.size(), noun) + since + ": "
-                + MaintenanceReportFormat.tally(open.stream().map(TaskTrigger::words)));
+        item.summary(MaintenanceReportFormat.count(open.size(), noun) + since + ": "
+                + MaintenanceReportFormat.byFrequency(open.stream().map(TaskTrigger::words)));
         item.later();
-        oneRoundAfter(
+        scheduleAfter(
                 item,
                 Collections.min(open, Comparator.comparing(TaskTrigger::time)).time(),
                 task);

@@ -25,23 +25,23 @@ record MaintenanceReport(
     private static final int INDENT = 9;
 
     /** @param options that the reader has to add to a command, each with a blank before it */
-    static MaintenanceReport of(ReportData facts, String options) {
+    static MaintenanceReport of(ReportData reportData, String options) {
         List<ChecklistResult> items = Stream.of(
-                        new DailyChecks(facts),
-                        new WeeklyChecks(facts),
-                        new MonthlyChecks(facts),
-                        new QuarterlyChecks(facts))
+                        new DailyChecks(reportData),
+                        new WeeklyChecks(reportData),
+                        new MonthlyChecks(reportData),
+                        new QuarterlyChecks(reportData))
                 .flatMap(checks -> checks.items().stream())
-                .map(item -> item.withOptions(options))
+                .map(checklistResult -> checklistResult.withOptions(options))
                 .toList();
         return new MaintenanceReport(
-                facts.status().name(),
-                facts.period().since().truncatedTo(ChronoUnit.SECONDS).toString(),
-                facts.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                reportData.status().name(),
+                reportData.period().since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                reportData.now().truncatedTo(ChronoUnit.SECONDS).toString(),
                 items.stream()
-                        .filter(item -> item.verdict() == ChecklistVerdict.DUE)
+                        .filter(checklistResult -> checklistResult.verdict() == ChecklistVerdict.DUE)
                         .count(),
-                facts.isIncomplete(),
+                reportData.isIncomplete(),
                 items);
     }
 
@@ -52,24 +52,28 @@ record MaintenanceReport(
         return incomplete ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    List<ChecklistResult> with(ChecklistVerdict verdict) {
-        return items.stream().filter(item -> item.verdict() == verdict).toList();
+    List<ChecklistResult> itemsWith(ChecklistVerdict verdict) {
+        return items.stream()
+                .filter(checklistResult -> checklistResult.verdict() == verdict)
+                .toList();
     }
 
     List<ChecklistResult> of(Cadence cadence) {
-        return items.stream().filter(item -> item.cadence() == cadence).toList();
+        return items.stream()
+                .filter(checklistResult -> checklistResult.cadence() == cadence)
+                .toList();
     }
 
     /** The most urgent verdict that matters for the whole. */
-    ChecklistVerdict tone() {
+    ChecklistVerdict overallVerdict() {
         if (due > 0) {
             return ChecklistVerdict.DUE;
         }
-        return with(ChecklistVerdict.UNKNOWN).isEmpty() ? ChecklistVerdict.GOOD : ChecklistVerdict.UNKNOWN;
+        return itemsWith(ChecklistVerdict.UNKNOWN).isEmpty() ? ChecklistVerdict.GOOD : ChecklistVerdict.UNKNOWN;
     }
 
     String headline() {
-        return switch (tone()) {
+        return switch (overallVerdict()) {
             case DUE -> MaintenanceReportFormat.count(due, "item") + (due == 1 ? " is due" : " are due");
             case UNKNOWN -> "Nothing is due, but some checks are incomplete";
             default -> "Nothing is due";
@@ -84,57 +88,63 @@ record MaintenanceReport(
     CommandReport report(ZoneId zone, OutputFormat format) {
         boolean markdown = format == OutputFormat.MARKDOWN;
         CommandReport report = CommandReport.of("MaintenanceReport", this)
-                .names(with(ChecklistVerdict.DUE).stream()
-                        .map(item -> item.id().toString())
+                .names(itemsWith(ChecklistVerdict.DUE).stream()
+                        .map(checklistResult -> checklistResult.id().toString())
                         .toList())
                 .heading(1, "Maintenance report for " + cluster + ", " + period(zone));
         for (Cadence cadence : Cadence.values()) {
             report.line().heading(2, cadence.title());
-            of(cadence).forEach(markdown ? item -> addSection(report, item) : item -> addLines(report, item));
+            of(cadence)
+                    .forEach(
+                            markdown
+                                    ? checklistResult -> addSection(report, checklistResult)
+                                    : checklistResult -> addLines(report, checklistResult));
         }
-        String names =
-                with(ChecklistVerdict.DUE).stream().map(ChecklistResult::title).collect(Collectors.joining(", "));
-        return report.line().sentence(0, Cell.of(headline(), style(tone())), due > 0 ? ": " + names : "");
+        String names = itemsWith(ChecklistVerdict.DUE).stream()
+                .map(ChecklistResult::title)
+                .collect(Collectors.joining(", "));
+        return report.line().wrappedLine(0, Cell.of(headline(), style(overallVerdict())), due > 0 ? ": " + names : "");
     }
 
-    private static void addLines(CommandReport report, ChecklistResult item) {
-        String verdict =
-                item.verdict() == ChecklistVerdict.DUE ? "DUE" : item.verdict().toString();
-        report.sentence(
+    private static void addLines(CommandReport report, ChecklistResult checklistResult) {
+        String verdict = checklistResult.verdict() == ChecklistVerdict.DUE
+                ? "DUE"
+                : checklistResult.verdict().toString();
+        report.wrappedLine(
                 INDENT,
-                Cell.of(verdict + " ".repeat(INDENT - verdict.length()), style(item.verdict())),
-                Cell.of(item.title(), TextStyle.STRONG),
-                item.figure() == null ? "" : ": " + item.figure());
-        details(item, (label, text) -> {
+                Cell.of(verdict + " ".repeat(INDENT - verdict.length()), style(checklistResult.verdict())),
+                Cell.of(checklistResult.title(), TextStyle.STRONG),
+                checklistResult.figure() == null ? "" : ": " + checklistResult.figure());
+        details(checklistResult, (label, text) -> {
             Cell start = Cell.of(" ".repeat(INDENT) + label, TextStyle.FAINT);
             if (text.startsWith("raftkvctl ")) {
                 report.line(start, text); // to be copied whole
             } else {
-                report.sentence(INDENT + 2, start, text);
+                report.wrappedLine(INDENT + 2, start, text);
             }
         });
     }
 
-    private static void addSection(CommandReport report, ChecklistResult item) {
-        report.heading(3, item.title() + ": " + item.verdict());
-        if (item.figure() != null) {
-            report.item(item.figure());
+    private static void addSection(CommandReport report, ChecklistResult checklistResult) {
+        report.heading(3, checklistResult.title() + ": " + checklistResult.verdict());
+        if (checklistResult.figure() != null) {
+            report.item(checklistResult.figure());
         }
-        details(item, (label, text) -> report.item(label.equals("- ") ? "" : label, text));
+        details(checklistResult, (label, text) -> report.item(label.equals("- ") ? "" : label, text));
     }
 
-    private static void details(ChecklistResult item, BiConsumer<String, String> line) {
-        if (item.trend() != null) {
-            line.accept("trend: ", item.trend());
+    private static void details(ChecklistResult checklistResult, BiConsumer<String, String> line) {
+        if (checklistResult.trend() != null) {
+            line.accept("trend: ", checklistResult.trend());
         }
-        if (item.next() != null) {
-            line.accept("next: ", item.next());
+        if (checklistResult.next() != null) {
+            line.accept("next: ", checklistResult.next());
         }
-        item.reasons().forEach(reason -> line.accept("- ", reason));
-        item.notSeen().forEach(gap -> line.accept("not checked: ", gap));
-        item.actions().forEach(action -> line.accept("try: ", action));
-        if (item.needsPage()) {
-            line.accept("more: ", "raftkvctl runbook show " + item.page());
+        checklistResult.reasons().forEach(reason -> line.accept("- ", reason));
+        checklistResult.notSeen().forEach(gap -> line.accept("not checked: ", gap));
+        checklistResult.actions().forEach(action -> line.accept("try: ", action));
+        if (checklistResult.needsRunbook()) {
+            line.accept("more: ", "raftkvctl runbook show " + checklistResult.page());
         }
     }
 

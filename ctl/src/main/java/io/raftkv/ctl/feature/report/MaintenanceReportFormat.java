@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Figures as a report writes them. */
 final class MaintenanceReportFormat {
-    private static final int NAMED_MAX = 5;
+    private static final int LISTED_MAX = 5;
     private static final MathContext DIGITS = new MathContext(3);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("uuuu-MM-dd", Locale.ROOT);
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT);
@@ -24,7 +24,7 @@ final class MaintenanceReportFormat {
     private MaintenanceReportFormat() {}
 
     /** Somebody else's message without secrets, and without the rights of a token, which name the beginnings of keys. */
-    static String discreet(String message) {
+    static String redact(String message) {
         return HostOutputRedactor.of(message.replaceFirst("(?s), but the token's role is .*", ""));
     }
 
@@ -54,7 +54,7 @@ final class MaintenanceReportFormat {
     }
 
     static String bytes(double bytes) {
-        return HumanSize.of(Math.round(bytes)).replaceFirst("(\\.0)?(?=[A-Z])", " ");
+        return HumanSize.format(Math.round(bytes)).replaceFirst("(\\.0)?(?=[A-Z])", " ");
     }
 
     static String percent(double part, double whole) {
@@ -79,16 +79,16 @@ final class MaintenanceReportFormat {
     }
 
     /** The first few, and how many more there are. */
-    static String some(Collection<String> names) {
-        String first = names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
-        return names.size() > NAMED_MAX ? first + " and " + number(names.size() - NAMED_MAX) + " more" : first;
+    static String truncatedList(Collection<String> names) {
+        String first = names.stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
+        return names.size() > LISTED_MAX ? first + " and " + number(names.size() - LISTED_MAX) + " more" : first;
     }
 
     /** The most frequent first: {@code ada (12 times), bob}. */
-    static String tally(Stream<String> names) {
+    static String byFrequency(Stream<String> names) {
         Map<String, Long> counts =
                 names.collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
-        return some(counts.entrySet().stream()
+        return truncatedList(counts.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .map(each -> each.getKey() + (each.getValue() == 1 ? "" : " (" + number(each.getValue()) + " times)"))
                 .toList());

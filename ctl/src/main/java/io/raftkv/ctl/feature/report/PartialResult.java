@@ -18,22 +18,25 @@ record PartialResult<T>(List<T> found, List<String> gaps, boolean failed, boolea
         return new PartialResult<>(found, List.of(), false, true);
     }
 
-    static <T> PartialResult<T> absent(String why) {
-        return new PartialResult<>(List.of(), List.of(why), false, false);
+    static <T> PartialResult<T> absent(String reason) {
+        return new PartialResult<>(List.of(), List.of(reason), false, false);
     }
 
-    static <T> PartialResult<T> failure(String why) {
-        return new PartialResult<>(List.of(), List.of(why), true, false);
+    static <T> PartialResult<T> failure(String reason) {
+        return new PartialResult<>(List.of(), List.of(reason), true, false);
     }
 
     /** Nodes that told nothing for the same reason share one gap. */
     static <T> PartialResult<T> ofNodes(SortedMap<String, PartialResult<T>> nodes) {
-        Map<String, List<String>> silent = new LinkedHashMap<>();
-        nodes.forEach((id, seen) -> seen.gaps.forEach(
-                why -> silent.computeIfAbsent(why, first -> new ArrayList<>()).add(id)));
+        Map<String, List<String>> nodesByReason = new LinkedHashMap<>();
+        nodes.forEach((id, partialResult) -> partialResult.gaps.forEach(reason -> nodesByReason
+                .computeIfAbsent(reason, first -> new ArrayList<>())
+                .add(id)));
         return new PartialResult<>(
-                nodes.values().stream().flatMap(seen -> seen.found.stream()).toList(),
-                silent.entrySet().stream()
+                nodes.values().stream()
+                        .flatMap(partialResult -> partialResult.found.stream())
+                        .toList(),
+                nodesByReason.entrySet().stream()
                         .map(gap -> String.join(", ", gap.getValue()) + ": " + gap.getKey())
                         .toList(),
                 nodes.values().stream().anyMatch(PartialResult::failed),
@@ -41,8 +44,8 @@ record PartialResult<T>(List<T> found, List<String> gaps, boolean failed, boolea
     }
 
     /** The same gaps, with what was made of the findings. */
-    <R> PartialResult<R> with(List<R> made) {
-        return new PartialResult<>(made, gaps, failed, answered);
+    <R> PartialResult<R> withValues(List<R> values) {
+        return new PartialResult<>(values, gaps, failed, answered);
     }
 
     /** Whether it is not even known that there is nothing. */

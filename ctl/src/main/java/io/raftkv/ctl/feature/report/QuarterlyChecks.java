@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 
 /** The four tasks that need a person, each with what the cluster can contribute. */
 final class QuarterlyChecks extends MaintenanceChecks {
-    QuarterlyChecks(ReportData facts) {
-        super(facts);
+    QuarterlyChecks(ReportData reportData) {
+        super(reportData);
     }
 
     @Override
@@ -25,92 +25,99 @@ final class QuarterlyChecks extends MaintenanceChecks {
 
     private ChecklistResult security() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.SECURITY);
-        item.notSeen(facts.guards().gaps());
-        item.notSeen(facts.tokens().gaps());
-        List<String> open = nodes(protection -> protection.tokens() != SecurityStage.CLOSED);
-        List<String> plain = nodes(protection -> protection.http() != SecurityStage.CLOSED
-                || (protection.raft() != null && protection.raft() != SecurityStage.CLOSED));
-        if (!open.isEmpty()) {
+        item.unchecked(reportData.guards().gaps());
+        item.unchecked(reportData.tokens().gaps());
+        List<String> unauthenticated = nodes(securityMode -> securityMode.tokens() != SecurityStage.CLOSED);
+        List<String> plaintext = nodes(securityMode -> securityMode.http() != SecurityStage.CLOSED
+                || (securityMode.raft() != null && securityMode.raft() != SecurityStage.CLOSED));
+        if (!unauthenticated.isEmpty()) {
             item.note(
-                    "authentication is not required on " + MaintenanceReportFormat.some(open),
+                    "authentication is not required on " + MaintenanceReportFormat.truncatedList(unauthenticated),
                     "raftkvctl access enable");
         }
-        if (!plain.isEmpty()) {
+        if (!plaintext.isEmpty()) {
             item.note(
-                    "plaintext connections are accepted on " + MaintenanceReportFormat.some(plain),
+                    "plaintext connections are accepted on " + MaintenanceReportFormat.truncatedList(plaintext),
                     "raftkvctl access enable");
         }
-        if (open.isEmpty() && plain.isEmpty() && !facts.guards().isBlind()) {
-            item.figure("TLS and authentication are required");
+        if (unauthenticated.isEmpty()
+                && plaintext.isEmpty()
+                && !reportData.guards().isBlind()) {
+            item.summary("TLS and authentication are required");
         }
-        List<String> admins = facts.tokens().found().stream()
+        List<String> admins = reportData.tokens().found().stream()
                 .filter(token -> token.admin()
-                        && token.end().filter(facts.now()::isAfter).isEmpty())
+                        && token.end().filter(reportData.now()::isAfter).isEmpty())
                 .map(TokenUsageSummary::name)
                 .toList();
         if (!admins.isEmpty()) {
-            item.figure("administrators: " + MaintenanceReportFormat.some(admins));
+            item.summary("administrators: " + MaintenanceReportFormat.truncatedList(admins));
         }
-        facts.guards().found().stream()
-                .flatMap(guard -> guard.certificates().stream().map(expiry -> Map.entry(guard.node(), expiry)))
+        reportData.guards().found().stream()
+                .flatMap(nodeSecuritySummary -> nodeSecuritySummary.certificates().stream()
+                        .map(expiry -> Map.entry(nodeSecuritySummary.node(), expiry)))
                 .min(Map.Entry.comparingByValue(mostUrgentFirst()))
                 .ifPresent(first -> certificate(item, first.getKey(), first.getValue()));
-        recurring(
+        scheduleRecurring(
                 item,
                 lastDone(item, Optional.empty()),
                 "check who has access, and whether they still need it",
                 "raftkvctl token list");
-        return item.item();
+        return item.build();
     }
 
-    private List<String> nodes(Predicate<SecurityMode> wanted) {
-        return facts.guards().found().stream()
-                .filter(guard -> wanted.test(guard.protection()))
+    private List<String> nodes(Predicate<SecurityMode> filter) {
+        return reportData.guards().found().stream()
+                .filter(nodeSecuritySummary -> filter.test(nodeSecuritySummary.protection()))
                 .map(NodeSecuritySummary::node)
                 .toList();
     }
 
     /** A fresh short-lived certificate must not hide a long-lived one that is due. */
     private Comparator<CertificateExpiry> mostUrgentFirst() {
-        return Comparator.comparing(
-                        (CertificateExpiry each) -> !each.isWithin(CertificateExpiryThreshold.WARNING, facts.now()))
-                .thenComparing(each -> !each.isWithin(CertificateExpiryThreshold.NOTICE, facts.now()))
+        return Comparator.comparing((CertificateExpiry each) ->
+                        !each.isWithin(CertificateExpiryThreshold.WARNING, reportData.now()))
+                .thenComparing(each -> !each.isWithin(CertificateExpiryThreshold.NOTICE, reportData.now()))
                 .thenComparing(CertificateExpiry::notAfter);
     }
 
     private void certificate(ChecklistResultBuilder item, String node, CertificateExpiry expiry) {
         Instant end = expiry.notAfter();
-        String words = "the certificate of " + node + (end.isBefore(facts.now()) ? " expired on " : " expires on ")
-                + facts.day(end);
-        if (expiry.isWithin(CertificateExpiryThreshold.WARNING, facts.now())) {
-            item.due(words, "raftkvctl tls renew");
-        } else if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, facts.now())) {
-            item.note(words, "raftkvctl tls renew");
+        String message = "the certificate of " + node
+                + (end.isBefore(reportData.now()) ? " expired on " : " expires on ") + reportData.day(end);
+        if (expiry.isWithin(CertificateExpiryThreshold.WARNING, reportData.now())) {
+            item.due(message, "raftkvctl tls renew");
+        } else if (expiry.isWithin(CertificateExpiryThreshold.NOTICE, reportData.now())) {
+            item.note(message, "raftkvctl tls renew");
         } else {
-            item.figure("certificates are valid until " + facts.day(end));
+            item.summary("certificates are valid until " + reportData.day(end));
         }
     }
 
     private ChecklistResult performance() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.PERFORMANCE);
         if (hasHistory(item)) {
-            ClusterMetricsHistory current = facts.current();
+            ClusterMetricsHistory current = reportData.current();
             long busiest = busiest(current);
-            item.figure(MaintenanceReportFormat.count(busiest, "request") + " in the busiest " + current.step());
-            facts.before()
+            item.summary(MaintenanceReportFormat.count(busiest, "request") + " in the busiest " + current.step());
+            reportData
+                    .previousPeriod()
                     .ifPresent(before -> item.trend("requests in the busiest " + current.step() + " "
                             + MaintenanceReportFormat.change(busiest(before), busiest)));
             current.peak(HistoryMetric.CPU_PERCENT)
-                    .ifPresent(peak -> item.figure("peak agent CPU usage " + peak.getValue() + "% of one core"));
+                    .ifPresent(peak -> item.summary("peak agent CPU usage " + peak.getValue() + "% of one core"));
         }
-        Optional<Instant> measured = last(item, run -> run.ours() && CompletedCommand.BENCHMARKS.contains(run.name()));
-        measured.ifPresent(time -> item.figure("last benchmark on " + facts.day(time)));
-        recurring(
+        Optional<Instant> measured = lastRun(
+                item,
+                completedCommand ->
+                        completedCommand.ours() && CompletedCommand.BENCHMARKS.contains(completedCommand.name()));
+        measured.ifPresent(time -> item.summary("last benchmark on " + reportData.day(time)));
+        scheduleRecurring(
                 item,
                 lastDone(item, measured),
                 "benchmark the cluster and compare the result with its peak load",
                 "raftkvctl bench run");
-        return item.item();
+        return item.build();
     }
 
     private static long busiest(ClusterMetricsHistory history) {
@@ -122,31 +129,32 @@ final class QuarterlyChecks extends MaintenanceChecks {
     /** Nobody rehearses on the cluster itself, so any cluster counts. */
     private ChecklistResult recovery() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RECOVERY);
-        Optional<Instant> rehearsed = last(item, run -> CompletedCommand.RECOVERIES.contains(run.name()));
-        item.figure(rehearsed
-                .map(time -> "the last restore or quorum recovery from this machine was on " + facts.day(time))
+        Optional<Instant> rehearsed =
+                lastRun(item, completedCommand -> CompletedCommand.RECOVERIES.contains(completedCommand.name()));
+        item.summary(rehearsed
+                .map(time -> "the last restore or quorum recovery from this machine was on " + reportData.day(time))
                 .orElse("no restore or quorum recovery has been run from this machine"));
-        recurring(item, lastDone(item, rehearsed), "rehearse a cluster restore, for example in a playground");
-        return item.item();
+        scheduleRecurring(item, lastDone(item, rehearsed), "rehearse a cluster restore, for example in a playground");
+        return item.build();
     }
 
-    private Optional<Instant> last(ChecklistResultBuilder item, Predicate<CompletedCommand> wanted) {
-        item.notSeen(facts.commands().gaps());
-        return facts.commands().found().stream()
-                .filter(wanted)
+    private Optional<Instant> lastRun(ChecklistResultBuilder item, Predicate<CompletedCommand> filter) {
+        item.unchecked(reportData.commands().gaps());
+        return reportData.commands().found().stream()
+                .filter(filter)
                 .map(CompletedCommand::time)
                 .max(Comparator.naturalOrder());
     }
 
     private ChecklistResult runbooks() {
         ChecklistResultBuilder item = new ChecklistResultBuilder(ChecklistItem.RUNBOOKS);
-        item.notSeen(facts.pasts().gaps());
-        List<TaskTrigger> incidents = facts.happenings(Instant.EPOCH).stream()
+        item.unchecked(reportData.pasts().gaps());
+        List<TaskTrigger> incidents = reportData.events(Instant.EPOCH).stream()
                 .filter(ReportEvent::isTrouble)
                 .map(each -> new TaskTrigger(each.time(), each.words()))
                 .toList();
-        afterCauses(item, "incident", incidents, "update your runbooks with the lessons learned");
-        compare(item, "incident", incidents.stream().map(TaskTrigger::time).toList());
-        return item.item();
+        scheduleTriggered(item, "incident", incidents, "update your runbooks with the lessons learned");
+        addTrend(item, "incident", incidents.stream().map(TaskTrigger::time).toList());
+        return item.build();
     }
 }

@@ -17,31 +17,31 @@ import java.util.stream.Collectors;
 /** Which plots a page has, and what is in them. */
 final class ReportCharts {
     /** The forecast adds this fraction of the time that is shown. */
-    private static final int AHEAD = 2;
+    private static final int FORECAST_DIVISOR = 2;
 
-    private final ReportData facts;
+    private final ReportData reportData;
     private final ClusterMetricsHistory history;
 
-    ReportCharts(ReportData facts) {
-        this.facts = facts;
-        this.history = facts.current();
+    ReportCharts(ReportData reportData) {
+        this.reportData = reportData;
+        this.history = reportData.current();
     }
 
     /** They begin where the history does, so that a young cluster fills them too. */
     String html(List<ChartMarker> marks) {
         Instant start = history.highest(HistoryMetric.SECONDS).firstKey();
         Instant end = Collections.max(
-                List.of(facts.now(), history.highest(HistoryMetric.SECONDS).lastKey()));
-        TimeAxis axis = new TimeAxis(start, end, facts.zone());
-        TimeAxis longer =
-                new TimeAxis(start, end.plus(Duration.between(start, end).dividedBy(AHEAD)), facts.zone());
-        return plots().stream()
-                .filter(plot -> !plot.isEmpty())
-                .map(plot -> plot.html(plot.looksAhead() ? longer : axis, history.step(), marks))
+                List.of(reportData.now(), history.highest(HistoryMetric.SECONDS).lastKey()));
+        TimeAxis axis = new TimeAxis(start, end, reportData.zone());
+        TimeAxis forecastAxis = new TimeAxis(
+                start, end.plus(Duration.between(start, end).dividedBy(FORECAST_DIVISOR)), reportData.zone());
+        return charts().stream()
+                .filter(svgChart -> !svgChart.isEmpty())
+                .map(svgChart -> svgChart.html(svgChart.hasForecast() ? forecastAxis : axis, history.step(), marks))
                 .collect(Collectors.joining());
     }
 
-    private List<SvgChart> plots() {
+    private List<SvgChart> charts() {
         String each = "per " + history.step();
         String slowest = history.step() == HistoryResolution.HOUR ? "p99, worst minute of each hour" : "p99 per minute";
         return List.of(
@@ -106,7 +106,7 @@ final class ReportCharts {
     }
 
     private SvgChart freeDisk() {
-        SortedMap<String, CapacityForecast> forecasts = facts.diskForecasts();
+        SortedMap<String, CapacityForecast> forecasts = reportData.diskForecasts();
         List<ChartSeries> series = ofNodes(HistoryMetric.FREE_BYTES).stream()
                 .map(node -> new ChartSeries(
                         node.name(),
@@ -114,10 +114,10 @@ final class ReportCharts {
                         node.values(),
                         projection(node.name(), forecasts.get(node.name()))))
                 .toList();
-        boolean ahead = series.stream().anyMatch(node -> node.projection().isPresent());
+        boolean hasForecast = series.stream().anyMatch(node -> node.projection().isPresent());
         return new SvgChart(
                 "Free disk space",
-                ahead ? "with forecast (dashed) and forecast range" : "on the data volume",
+                hasForecast ? "with forecast (dashed) and forecast range" : "on the data volume",
                 ChartScale.BYTES,
                 series);
     }
@@ -126,8 +126,8 @@ final class ReportCharts {
         if (!(forecast instanceof CapacityForecast.Full full)) {
             return Optional.empty();
         }
-        Instant latest = full.latest().orElse(facts.now().plus(CapacityForecast.HORIZON));
-        return Optional.of(new ChartProjection(facts.reserveBytes(node), full.earliest(), full.likely(), latest));
+        Instant latest = full.latest().orElse(reportData.now().plus(CapacityForecast.HORIZON));
+        return Optional.of(new ChartProjection(reportData.reserveBytes(node), full.earliest(), full.likely(), latest));
     }
 
     private ChartSeries rate(String name, HistoryMetric count) {
@@ -141,23 +141,23 @@ final class ReportCharts {
         return new ChartSeries(name, SeriesShape.BARS, values(history.sums(List.of(count))));
     }
 
-    private List<ChartSeries> ofNodes(HistoryMetric measure) {
+    private List<ChartSeries> ofNodes(HistoryMetric historyMetric) {
         return history.nodes().keySet().stream()
-                .map(id -> highest(id, history.ofNode(id), measure))
+                .map(id -> highest(id, history.ofNode(id), historyMetric))
                 .toList();
     }
 
-    private static ChartSeries highest(String name, ClusterMetricsHistory of, HistoryMetric measure) {
-        NavigableMap<Instant, Double> values = values(of.highest(measure));
-        if (measure.kind() == MetricKind.TIME || measure == HistoryMetric.HEAP_BYTES) {
+    private static ChartSeries highest(String name, ClusterMetricsHistory of, HistoryMetric historyMetric) {
+        NavigableMap<Instant, Double> values = values(of.highest(historyMetric));
+        if (historyMetric.kind() == MetricKind.TIME || historyMetric == HistoryMetric.HEAP_BYTES) {
             values.values().removeIf(value -> value == 0); // nothing was measured
         }
         return new ChartSeries(name, SeriesShape.PEAKS, values);
     }
 
-    private static NavigableMap<Instant, Double> values(NavigableMap<Instant, Long> figures) {
+    private static NavigableMap<Instant, Double> values(NavigableMap<Instant, Long> samples) {
         NavigableMap<Instant, Double> values = new TreeMap<>();
-        figures.forEach((time, figure) -> values.put(time, figure.doubleValue()));
+        samples.forEach((time, value) -> values.put(time, value.doubleValue()));
         return values;
     }
 }

@@ -54,83 +54,90 @@ import java.util.stream.Collectors;
 /** Collects the {@link ReportData}. A source that does not answer is a gap in them, never an error. */
 final class ReportCollector {
     /** Up to this length a period is shown by the minute. */
-    private static final Duration SHORT = Duration.ofDays(3);
+    private static final Duration MINUTE_RESOLUTION_MAX = Duration.ofDays(3);
     /** Two quarters, which is also enough for a forecast. */
-    private static final Duration LOOKS_BACK = Cadence.QUARTERLY.length().multipliedBy(2);
+    private static final Duration LOOKBACK = Cadence.QUARTERLY.length().multipliedBy(2);
 
     private static final int AUDIT_LINES_MAX = 20_000;
 
     private final Invocation invocation;
     private final ClusterStatus status;
     private final TimeRange period;
-    private final Instant earlier;
+    private final Instant previousPeriodStart;
     private final Instant earliest;
 
     ReportCollector(Invocation invocation, ClusterStatus status, TimeRange period) {
         this.invocation = invocation;
         this.status = status;
         this.period = period;
-        this.earlier = period.since().minus(period.length());
+        this.previousPeriodStart = period.since().minus(period.length());
         this.earliest = HistoryResolution.HOUR.startOf(
-                Collections.min(List.of(earlier, period.until().minus(LOOKS_BACK))));
+                Collections.min(List.of(previousPeriodStart, period.until().minus(LOOKBACK))));
     }
 
     /** @param hosts whether to read the history of a node that is down from its machine */
-    ReportData facts(
+    ReportData collect(
             boolean hosts,
             Optional<PrometheusEndpoint> prometheus,
-            PartialResult<ClusterBackupSummary> shelves,
+            PartialResult<ClusterBackupSummary> repositories,
             Map<ChecklistItem, SignOff> signOffs) {
-        HistoryClient recall = invocation.history(status, hosts);
-        PartialResult<NodeHistory> hours = pasts(recall, status.nodes(), HistoryResolution.HOUR, earliest);
+        HistoryClient historyClient = invocation.history(status, hosts);
+        PartialResult<NodeHistory> hours = histories(historyClient, status.nodes(), HistoryResolution.HOUR, earliest);
         return new ReportData(
                 period,
                 ZoneId.systemDefault(),
                 status,
                 hours,
-                detail(recall, hours.found()),
+                detail(historyClient, hours.found()),
                 prometheus
                         .map(this::alerts)
                         .orElse(PartialResult.absent("no Prometheus server is configured (use --prometheus)")),
                 requests(),
                 commands(),
-                ofAgents(ReportCollector::snapshots),
-                ofAgents(ReportCollector::guard),
+                queryAgents(ReportCollector::snapshots),
+                queryAgents(ReportCollector::security),
                 tokens(),
-                shelves,
+                repositories,
                 signOffs);
     }
 
-    static String words(Exception problem) {
-        return MaintenanceReportFormat.discreet(ErrorMessages.of(problem));
+    static String describe(Exception problem) {
+        return MaintenanceReportFormat.redact(ErrorMessages.of(problem));
     }
 
-    private PartialResult<NodeHistory> pasts(
-            HistoryClient recall, List<NodeStatus> nodes, HistoryResolution step, Instant since) {
-        SortedMap<String, PartialResult<NodeHistory>> told = new TreeMap<>();
+    private PartialResult<NodeHistory> histories(
+            HistoryClient historyClient, List<NodeStatus> nodes, HistoryResolution historyResolution, Instant since) {
+        SortedMap<String, PartialResult<NodeHistory>> results = new TreeMap<>();
         // A node whose clock is ahead has its newest samples in our future.
-        NodeHistoryQuery question =
-                new NodeHistoryQuery(step, step.startOf(since), period.until().plus(Duration.ofDays(1)));
-        for (NodeHistory past : recall.of(nodes, question)) {
-            told.put(
-                    past.id(),
-                    past.missing()
-                            .<PartialResult<NodeHistory>>map(why -> why.equals(NodeHistory.TOO_OLD)
-                                    ? PartialResult.absent(why)
-                                    : PartialResult.failure(MaintenanceReportFormat.discreet(why)))
-                            .orElse(PartialResult.of(List.of(past))));
+        NodeHistoryQuery query = new NodeHistoryQuery(
+                historyResolution,
+                historyResolution.startOf(since),
+                period.until().plus(Duration.ofDays(1)));
+        for (NodeHistory nodeHistory : historyClient.fetch(nodes, query)) {
+            results.put(
+                    nodeHistory.id(),
+                    nodeHistory
+                            .missing()
+                            .<PartialResult<NodeHistory>>map(reason -> reason.equals(NodeHistory.TOO_OLD)
+                                    ? PartialResult.absent(reason)
+                                    : PartialResult.failure(MaintenanceReportFormat.redact(reason)))
+                            .orElse(PartialResult.of(List.of(nodeHistory))));
         }
-        return PartialResult.ofNodes(told);
+        return PartialResult.ofNodes(results);
     }
 
     /** By the minute also for a long period, if the cluster is young. */
-    private ClusterMetricsHistory detail(HistoryClient recall, List<NodeHistory> hours) {
-        Instant recently = period.until().minus(SHORT);
-        boolean young = hours.stream().flatMap(past -> past.oldest().stream()).allMatch(recently::isBefore);
-        if (young || period.length().compareTo(SHORT) <= 0) {
-            List<NodeStatus> nodes =
-                    hours.stream().map(past -> status.require(past.id())).toList();
-            PartialResult<NodeHistory> minutes = pasts(recall, nodes, HistoryResolution.MINUTE, earlier);
+    private ClusterMetricsHistory detail(HistoryClient historyClient, List<NodeHistory> hours) {
+        Instant recently = period.until().minus(MINUTE_RESOLUTION_MAX);
+        boolean young = hours.stream()
+                .flatMap(nodeHistory -> nodeHistory.oldest().stream())
+                .allMatch(recently::isBefore);
+        if (young || period.length().compareTo(MINUTE_RESOLUTION_MAX) <= 0) {
+            List<NodeStatus> nodes = hours.stream()
+                    .map(nodeHistory -> status.require(nodeHistory.id()))
+                    .toList();
+            PartialResult<NodeHistory> minutes =
+                    histories(historyClient, nodes, HistoryResolution.MINUTE, previousPeriodStart);
             if (minutes.gaps().isEmpty()) {
                 return ClusterMetricsHistory.of(HistoryResolution.MINUTE, minutes.found());
             }
@@ -139,17 +146,18 @@ final class ReportCollector {
     }
 
     private PartialResult<FiredAlert> alerts(PrometheusEndpoint server) {
-        Instant since = Collections.min(List.of(earlier, period.until().minus(Cadence.DAILY.length())));
+        Instant since =
+                Collections.min(List.of(previousPeriodStart, period.until().minus(Cadence.DAILY.length())));
         try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
             return PartialResult.of(
                     AlertHistory.of(client, invocation.context().name(), status, new TimeRange(since, period.until())));
         } catch (IOException | CtlException e) {
-            return PartialResult.failure(words(e));
+            return PartialResult.failure(describe(e));
         }
     }
 
     private PartialResult<AuditLogRequest> requests() {
-        PartialResult<AuditEntry> lines = ofAgents((id, agent) -> {
+        PartialResult<AuditEntry> lines = queryAgents((id, agent) -> {
             List<AuditEntry> entries = NodeAuditLogReader.read(agent, earliest, AUDIT_LINES_MAX);
             String oldest = entries.size() < AUDIT_LINES_MAX
                     ? null
@@ -162,7 +170,7 @@ final class ReportCollector {
                             true)
                     : PartialResult.of(entries);
         });
-        return lines.with(AuditRow.ofAgents(lines.found()).stream()
+        return lines.withValues(AuditRow.ofAgents(lines.found()).stream()
                 .map(ReportCollector::request)
                 .toList());
     }
@@ -195,7 +203,7 @@ final class ReportCollector {
             }
             return PartialResult.of(runs);
         } catch (IOException e) {
-            return PartialResult.failure("local audit log: " + words(e));
+            return PartialResult.failure("local audit log: " + describe(e));
         }
     }
 
@@ -208,52 +216,54 @@ final class ReportCollector {
                 List.of(new NodeSnapshotSummary(id, newest, stats.raft().logEntries())));
     }
 
-    private static PartialResult<NodeSecuritySummary> guard(String id, AgentClient agent) {
-        SecurityMode protection = SecurityMode.of(agent.config());
+    private static PartialResult<NodeSecuritySummary> security(String id, AgentClient agent) {
+        SecurityMode securityMode = SecurityMode.of(agent.config());
         List<CertificateExpiry> certificates = CertificateExpiry.of(MetricsSample.parse(agent.metrics()));
-        return PartialResult.of(List.of(new NodeSecuritySummary(id, protection, certificates)));
+        return PartialResult.of(List.of(new NodeSecuritySummary(id, securityMode, certificates)));
     }
 
     /** Each node knows all tokens, but only their use on itself. */
     private PartialResult<TokenUsageSummary> tokens() {
-        PartialResult<TokensResponse> answers = ofAgents((id, agent) -> PartialResult.of(List.of(agent.tokens(true))));
-        Set<String> used = answers.found().stream()
-                .flatMap(answer -> answer.tokens().stream())
+        PartialResult<TokensResponse> responses =
+                queryAgents((id, agent) -> PartialResult.of(List.of(agent.tokens(true))));
+        Set<String> used = responses.found().stream()
+                .flatMap(response -> response.tokens().stream())
                 .filter(token -> token.lastUsedMs() != null)
                 .map(StoredToken::name)
                 .collect(Collectors.toSet());
-        return answers.with(answers.found().stream().max(Comparator.comparingLong(TokensResponse::revision)).stream()
-                .flatMap(newest -> newest.tokens().stream())
-                .map(token -> new TokenUsageSummary(
-                        token.name(),
-                        Instant.ofEpochMilli(token.secrets().stream()
-                                .mapToLong(SecretHash::sinceMs)
-                                .max()
-                                .orElse(token.createdMs())),
-                        Optional.ofNullable(token.expiresMs()).map(Instant::ofEpochMilli),
-                        used.contains(token.name()),
-                        token.grants().contains(Grant.of(Role.ADMIN)),
-                        token.grants().equals(List.of(Grant.of(Role.BACKUP)))))
-                .toList());
+        return responses.withValues(
+                responses.found().stream().max(Comparator.comparingLong(TokensResponse::revision)).stream()
+                        .flatMap(newest -> newest.tokens().stream())
+                        .map(token -> new TokenUsageSummary(
+                                token.name(),
+                                Instant.ofEpochMilli(token.secrets().stream()
+                                        .mapToLong(SecretHash::sinceMs)
+                                        .max()
+                                        .orElse(token.createdMs())),
+                                Optional.ofNullable(token.expiresMs()).map(Instant::ofEpochMilli),
+                                used.contains(token.name()),
+                                token.grants().contains(Grant.of(Role.ADMIN)),
+                                token.grants().equals(List.of(Grant.of(Role.BACKUP)))))
+                        .toList());
     }
 
-    private <T> PartialResult<T> ofAgents(BiFunction<String, AgentClient, PartialResult<T>> question) {
-        SortedMap<String, PartialResult<T>> told = new TreeMap<>();
-        Parallel.each(status.nodes(), node -> Map.entry(node.id(), ask(node, question)))
-                .forEach(answer -> told.put(answer.getKey(), answer.getValue()));
-        return PartialResult.ofNodes(told);
+    private <T> PartialResult<T> queryAgents(BiFunction<String, AgentClient, PartialResult<T>> query) {
+        SortedMap<String, PartialResult<T>> results = new TreeMap<>();
+        Parallel.map(status.nodes(), node -> Map.entry(node.id(), queryNode(node, query)))
+                .forEach(response -> results.put(response.getKey(), response.getValue()));
+        return PartialResult.ofNodes(results);
     }
 
-    private <T> PartialResult<T> ask(NodeStatus node, BiFunction<String, AgentClient, PartialResult<T>> question) {
+    private <T> PartialResult<T> queryNode(NodeStatus node, BiFunction<String, AgentClient, PartialResult<T>> query) {
         if (!node.isUp() || node.http() == null) {
             return PartialResult.failure("the node is down");
         }
         try {
-            return question.apply(node.id(), invocation.agentOf(status, node));
+            return query.apply(node.id(), invocation.agentOf(status, node));
         } catch (CtlException e) {
             return e instanceof AgentException refusal && refusal.errorCode() == ErrorCode.UNKNOWN_PATH
                     ? PartialResult.absent("the agent is too old to report this information")
-                    : PartialResult.failure(words(e).replace(node.id() + ": ", ""));
+                    : PartialResult.failure(describe(e).replace(node.id() + ": ", ""));
         }
     }
 }

@@ -50,12 +50,12 @@ import picocli.CommandLine.Option;
             "raftkvctl report --done security,docs"
         })
 public final class ReportCommand extends CtlCommand {
-    private static final Duration USUAL = Duration.ofDays(30);
+    private static final Duration DEFAULT_PERIOD = Duration.ofDays(30);
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start of the reporting period: " + TimeRange.FORMS + " (default: 30d).")
+            description = "Start of the reporting period: " + TimeRange.FORMATS_HELP + " (default: 30d).")
     private String since;
 
     @Option(
@@ -107,49 +107,52 @@ public final class ReportCommand extends CtlCommand {
         Duration maxAge = OptionValues.parse("--max-backup-age", () -> HumanDuration.parse(maxBackupAge));
         Optional<Path> page = Optional.ofNullable(html).map(ReportCommand::target);
         Optional<PrometheusEndpoint> server = prometheus.server(invocation);
-        ReportData facts;
+        ReportData reportData;
         try (ProgressBar progress =
                 invocation.output().waiting("checking " + invocation.context().name())) {
             progress.tick();
-            ClusterStatus status = invocation.survey().takeTwice();
+            ClusterStatus status = invocation.survey().collectWithRetry();
             Optional<String> id = clusterId(invocation, status);
             if (id.isEmpty()) {
                 invocation.warn("no node reported the cluster ID, so this report does not include your sign-offs");
             }
-            facts = new ReportCollector(invocation, status, period)
-                    .facts(
+            reportData = new ReportCollector(invocation, status, period)
+                    .collect(
                             !noHosts,
                             server,
-                            new BackupInventory(invocation, id, maxAge).of(repository),
+                            new BackupInventory(invocation, id, maxAge).collect(repository),
                             id.map(known -> new SignOffStore(invocation.environment(), known).read(invocation::warn))
                                     .orElse(Map.of()));
         }
-        MaintenanceReport review = MaintenanceReport.of(
-                facts,
+        MaintenanceReport maintenanceReport = MaintenanceReport.of(
+                reportData,
                 invocation
-                        .givenOptions()
+                        .globalOptions()
                         .contextName()
                         .map(name -> " --context " + name)
                         .orElse(""));
-        boolean silent = onlyIfDue && review.exitCode() == ExitCode.OK;
+        boolean silent = onlyIfDue && maintenanceReport.exitCode() == ExitCode.OK;
         if (!silent) {
-            invocation.print(review.report(facts.zone(), invocation.output().format()));
+            invocation.print(maintenanceReport.report(
+                    reportData.zone(), invocation.output().format()));
         }
         if (page.isPresent()) {
             new AtomicFile(new LocalDisk(), page.get())
-                    .write(HtmlReportRenderer.of(review, facts).getBytes(StandardCharsets.UTF_8));
+                    .write(HtmlReportRenderer.render(maintenanceReport, reportData)
+                            .getBytes(StandardCharsets.UTF_8));
             if (!silent) {
-                invocation.say("HTML report: " + page.get());
+                invocation.info("HTML report: " + page.get());
             }
         }
-        return review.exitCode();
+        return maintenanceReport.exitCode();
     }
 
     /** Nothing is remembered of a time before the oldest history. */
     private TimeRange period() {
         Instant now = Instant.now();
-        TimeRange asked = TimeRange.parse(since, null, USUAL, now, ZoneId.systemDefault());
-        return new TimeRange(Collections.max(List.of(asked.since(), now.minus(HistoryResolution.HOUR.kept()))), now);
+        TimeRange requested = TimeRange.parse(since, null, DEFAULT_PERIOD, now, ZoneId.systemDefault());
+        return new TimeRange(
+                Collections.max(List.of(requested.since(), now.minus(HistoryResolution.HOUR.retention()))), now);
     }
 
     /** The file that is replaced: a link stays a link, and a device stays a device. */
@@ -174,10 +177,10 @@ public final class ReportCommand extends CtlCommand {
             throw new CtlException(
                     ExitCode.USAGE, "--done cannot be combined with --html, because it does not generate a report");
         }
-        List<ChecklistItem> chores = OptionValues.parse(
+        List<ChecklistItem> items = OptionValues.parse(
                 "--done",
-                () -> done.stream().map(ChecklistItem::named).distinct().toList());
-        String id = clusterId(invocation, invocation.survey().take())
+                () -> done.stream().map(ChecklistItem::fromId).distinct().toList());
+        String id = clusterId(invocation, invocation.survey().collect())
                 .orElseThrow(() -> new CtlException(
                         ExitCode.FAILURE,
                         "no node reported the cluster ID, so nothing was recorded",
@@ -185,11 +188,14 @@ public final class ReportCommand extends CtlCommand {
         OperatorIdentity self = OperatorIdentity.of(invocation.environment());
         SignOff signOff =
                 new SignOff(System.currentTimeMillis(), Objects.requireNonNullElse(self.sudoUser(), self.user()));
-        CommandReport report = CommandReport.of("SignOff", new SignedOff(chores, signOff.atMillis(), signOff.by()));
-        for (ChecklistItem chore : chores) {
-            new SignOffStore(invocation.environment(), id).record(chore, signOff);
-            report.line(chore.title(), ": signed off for ", invocation.context().name())
-                    .name(chore.toString());
+        CommandReport report = CommandReport.of("SignOff", new SignedOff(items, signOff.atMillis(), signOff.by()));
+        for (ChecklistItem checklistItem : items) {
+            new SignOffStore(invocation.environment(), id).record(checklistItem, signOff);
+            report.line(
+                            checklistItem.title(),
+                            ": signed off for ",
+                            invocation.context().name())
+                    .name(checklistItem.toString());
         }
         invocation.print(report);
         return ExitCode.OK;

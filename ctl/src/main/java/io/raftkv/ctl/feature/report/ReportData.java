@@ -49,7 +49,7 @@ record ReportData(
     }
 
     /** The start of the equally long time before the period. */
-    Instant earlier() {
+    Instant previousPeriodStart() {
         return period.since().minus(period.length());
     }
 
@@ -62,19 +62,21 @@ record ReportData(
     }
 
     /** The equally long time before the period, if the nodes remember all of it. */
-    Optional<ClusterMetricsHistory> before() {
-        return oldest().filter(oldest -> !oldest.isAfter(earlier()))
-                .map(oldest -> detail.from(detail.step().startOf(earlier()))
+    Optional<ClusterMetricsHistory> previousPeriod() {
+        return oldest().filter(oldest -> !oldest.isAfter(previousPeriodStart()))
+                .map(oldest -> detail.from(detail.step().startOf(previousPeriodStart()))
                         .before(detail.step().startOf(period.since())))
-                .filter(before -> !before.isEmpty());
+                .filter(previousPeriod -> !previousPeriod.isEmpty());
     }
 
     private Optional<Instant> oldest() {
-        return pasts.found().stream().flatMap(past -> past.oldest().stream()).min(Comparator.naturalOrder());
+        return pasts.found().stream()
+                .flatMap(nodeHistory -> nodeHistory.oldest().stream())
+                .min(Comparator.naturalOrder());
     }
 
     /** The cluster is at least as old as this. */
-    Instant begun() {
+    Instant clusterStart() {
         return Stream.concat(
                         oldest().stream(),
                         status.nodes().stream()
@@ -86,16 +88,16 @@ record ReportData(
     }
 
     /** What happened before this does not make the item due: it is too long ago, or somebody has signed it off. */
-    Instant openSince(ChecklistItem chore) {
-        Instant round = now().minus(chore.cadence().length());
-        SignOff last = signOffs.get(chore);
-        return last != null && last.time().isAfter(round) ? last.time() : round;
+    Instant openSince(ChecklistItem checklistItem) {
+        Instant intervalStart = now().minus(checklistItem.cadence().length());
+        SignOff last = signOffs.get(checklistItem);
+        return last != null && last.time().isAfter(intervalStart) ? last.time() : intervalStart;
     }
 
     /** Of all nodes, the oldest first. */
-    List<ReportEvent> happenings(Instant since) {
+    List<ReportEvent> events(Instant since) {
         return pasts.found().stream()
-                .flatMap(past -> ReportEvent.of(past).stream())
+                .flatMap(nodeHistory -> ReportEvent.of(nodeHistory).stream())
                 .filter(each -> !each.time().isBefore(since))
                 .sorted(Comparator.comparing(ReportEvent::time))
                 .toList();
@@ -105,8 +107,9 @@ record ReportData(
     SortedMap<String, CapacityForecast> diskForecasts() {
         SortedMap<String, CapacityForecast> forecasts = new TreeMap<>();
         pasts.found()
-                .forEach(past ->
-                        forecasts.put(past.id(), CapacityForecast.ofDisk(past.samples(), reserveBytes(past.id()))));
+                .forEach(nodeHistory -> forecasts.put(
+                        nodeHistory.id(),
+                        CapacityForecast.ofDisk(nodeHistory.samples(), reserveBytes(nodeHistory.id()))));
         return forecasts;
     }
 
@@ -135,7 +138,7 @@ record ReportData(
     }
 
     String ago(Instant time) {
-        return HumanDuration.of(Duration.ofSeconds(
+        return HumanDuration.format(Duration.ofSeconds(
                                 Math.max(1, Duration.between(time, now()).toSeconds())))
                         .replace(".0s", "s")
                 + " ago";

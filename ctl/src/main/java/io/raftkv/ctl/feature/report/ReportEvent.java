@@ -14,12 +14,12 @@ import java.util.function.BiConsumer;
  */
 record ReportEvent(Instant time, String node, ReportEventKind kind, String words) {
 
-    static List<ReportEvent> of(NodeHistory past) {
+    static List<ReportEvent> of(NodeHistory nodeHistory) {
         List<ReportEvent> all = new ArrayList<>();
         String version = null;
-        for (HistoryEvent event : past.events()) {
-            BiConsumer<ReportEventKind, String> add = (kind, words) ->
-                    all.add(new ReportEvent(event.time().minus(past.clockAhead()), past.id(), kind, past.id() + words));
+        for (HistoryEvent event : nodeHistory.events()) {
+            BiConsumer<ReportEventKind, String> add = (kind, words) -> all.add(new ReportEvent(
+                    event.time().minus(nodeHistory.clockAhead()), nodeHistory.id(), kind, nodeHistory.id() + words));
             switch (event.code()) {
                 case HistoryEvent.STARTED -> {
                     String before = version;

@@ -23,29 +23,29 @@ final class SignOffStore {
         directory = StateDirectory.of(environment).resolve("sign-offs").resolve(clusterId.replaceAll("[^\\w-]", "_"));
     }
 
-    void record(ChecklistItem chore, SignOff signOff) throws IOException {
+    void record(ChecklistItem checklistItem, SignOff signOff) throws IOException {
         Files.createDirectories(directory);
-        file(chore).write(Json.mapper().writeValueAsBytes(signOff));
+        file(checklistItem).write(Json.mapper().writeValueAsBytes(signOff));
     }
 
     /** @param warn is told of a file that cannot be read; its item counts as never signed off */
     Map<ChecklistItem, SignOff> read(Consumer<String> warn) {
         Map<ChecklistItem, SignOff> all = new EnumMap<>(ChecklistItem.class);
-        for (ChecklistItem chore : ChecklistItem.values()) {
+        for (ChecklistItem checklistItem : ChecklistItem.values()) {
             try {
-                Optional<byte[]> bytes = file(chore).look();
+                Optional<byte[]> bytes = file(checklistItem).readWithoutSync();
                 if (bytes.isPresent()) {
-                    all.put(chore, Json.mapper().readValue(bytes.get(), SignOff.class));
+                    all.put(checklistItem, Json.mapper().readValue(bytes.get(), SignOff.class));
                 }
             } catch (IOException e) {
-                warn.accept(
-                        file(chore).path() + " cannot be read; to recreate it: " + MaintenanceChecks.signOff(chore));
+                warn.accept(file(checklistItem).path() + " cannot be read; to recreate it: "
+                        + MaintenanceChecks.signOffCommand(checklistItem));
             }
         }
         return all;
     }
 
-    private AtomicFile file(ChecklistItem chore) {
-        return new AtomicFile(disk, directory.resolve(chore + ".json"));
+    private AtomicFile file(ChecklistItem checklistItem) {
+        return new AtomicFile(disk, directory.resolve(checklistItem + ".json"));
     }
 }

@@ -22,13 +22,13 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
 
     private static final int WIDTH = 1000;
     private static final int HEIGHT = 140;
-    private static final int COLOURS = 7;
-    static final int LINES_MAX = 4;
+    private static final int COLORS = 7;
+    static final int GRID_LINES_MAX = 4;
 
     /** @param joined whether the line comes to it without a gap */
     private record Point(int column, Instant time, double value, boolean joined) {}
 
-    boolean looksAhead() {
+    boolean hasForecast() {
         return series.stream().anyMatch(each -> each.projection().isPresent());
     }
 
@@ -36,7 +36,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         return series.stream().allMatch(each -> each.values().isEmpty());
     }
 
-    String html(TimeAxis axis, HistoryResolution step, List<ChartMarker> marks) {
+    String html(TimeAxis axis, HistoryResolution historyResolution, List<ChartMarker> marks) {
         DoubleSummaryStatistics range = series.stream()
                 .flatMap(each -> each.values().values().stream())
                 .mapToDouble(Double::doubleValue)
@@ -54,7 +54,7 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
                 .forEach((time, label) -> html.append(HtmlFormat.format(
                         "<line class=\"tick\" x1=\"%1$.1f%%\" x2=\"%1$.1f%%\" y1=\"%2$d\" y2=\"%3$d\"/>"
                                 + "<text class=\"x\" x=\"%1$.1f%%\" y=\"%4$d\">%5$s</text>\n",
-                        100 * axis.place(time), HEIGHT, HEIGHT + 4, HEIGHT + 18, label)));
+                        100 * axis.position(time), HEIGHT, HEIGHT + 4, HEIGHT + 18, label)));
         html.append(marks(axis, marks));
         html.append(HtmlFormat.format(
                 "<svg class=\"lines\" viewBox=\"0 0 %d %2$d\" height=\"%2$d\" preserveAspectRatio=\"none\">\n",
@@ -62,69 +62,70 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         StringBuilder legend = new StringBuilder();
         for (int i = 0; i < series.size(); i++) {
             ChartSeries each = series.get(i);
-            String colour = "c" + i % COLOURS;
-            html.append("<g class=\"" + colour + "\">" + projection(each, axis, ticks) + line(each, axis, step, ticks)
-                    + "</g>\n");
-            legend.append("<span><i class=\"" + colour + "\"></i>" + HtmlFormat.text(each.name()) + "</span>");
+            String color = "c" + i % COLORS;
+            html.append("<g class=\"" + color + "\">" + projection(each, axis, ticks)
+                    + line(each, axis, historyResolution, ticks) + "</g>\n");
+            legend.append("<span><i class=\"" + color + "\"></i>" + HtmlFormat.text(each.name()) + "</span>");
         }
         return html + "</svg></svg></div>\n<p class=\"legend\">" + legend + "</p></figure>\n";
     }
 
     /** Events that would cover each other become one mark, trouble first. */
     private static String marks(TimeAxis axis, List<ChartMarker> marks) {
-        Map<Long, ChartMarker> places = new TreeMap<>();
-        marks.forEach(mark -> places.merge(
-                Math.round(60 * axis.place(mark.time())), mark, (one, other) -> one.trouble() ? one : other));
-        return places.values().stream()
+        Map<Long, ChartMarker> byPosition = new TreeMap<>();
+        marks.forEach(mark -> byPosition.merge(
+                Math.round(60 * axis.position(mark.time())), mark, (one, other) -> one.trouble() ? one : other));
+        return byPosition.values().stream()
                 .map(mark -> HtmlFormat.format(
                         "<g class=\"%1$s\"><title>%3$s</title><line x1=\"%2$.1f%%\" x2=\"%2$.1f%%\" y1=\"-6\" y2=\"%4$d\"/>"
                                 + "<circle cx=\"%2$.1f%%\" cy=\"-9\" r=\"3\"/></g>\n",
                         mark.trouble() ? "trouble" : "change",
-                        100 * axis.place(mark.time()),
+                        100 * axis.position(mark.time()),
                         HtmlFormat.text(MaintenanceReportFormat.minute(mark.time(), axis.zone()) + " " + mark.words()),
                         HEIGHT))
                 .collect(Collectors.joining());
     }
 
-    private String line(ChartSeries one, TimeAxis axis, HistoryResolution step, List<Double> ticks) {
+    private String line(ChartSeries one, TimeAxis axis, HistoryResolution historyResolution, List<Double> ticks) {
         StringBuilder path = new StringBuilder();
         StringBuilder strokes = new StringBuilder();
-        List<Point> points = points(one, axis, step);
+        List<Point> points = points(one, axis, historyResolution);
         for (int i = 0; i < points.size(); i++) {
             Point point = points.get(i);
             boolean continued = i + 1 < points.size() && points.get(i + 1).joined();
             double y = y(point.value(), ticks);
-            String place = HtmlFormat.format("%.0f %.1f", WIDTH * axis.place(point.time()), y);
+            String coordinates = HtmlFormat.format("%.0f %.1f", WIDTH * axis.position(point.time()), y);
             if (one.shape() == SeriesShape.BARS) {
-                strokes.append(point.value() > 0 ? "M" + place + "V" + HEIGHT : "");
+                strokes.append(point.value() > 0 ? "M" + coordinates + "V" + HEIGHT : "");
             } else if (point.joined() || continued) {
-                path.append(point.joined() ? "L" : "M").append(place);
+                path.append(point.joined() ? "L" : "M").append(coordinates);
             } else {
-                strokes.append("M" + place + "h0"); // a dot
+                strokes.append("M" + coordinates + "h0"); // a dot
             }
         }
         return "<path class=\"line\" d=\"" + path + "\"/><path class=\"bars\" d=\"" + strokes + "\"/>";
     }
 
-    private static List<Point> points(ChartSeries one, TimeAxis axis, HistoryResolution step) {
+    private static List<Point> points(ChartSeries one, TimeAxis axis, HistoryResolution historyResolution) {
         List<Point> points = new ArrayList<>();
         Instant expected = null;
         for (Map.Entry<Instant, Double> each : one.values().entrySet()) {
             Instant time = each.getKey();
-            Point point = new Point((int) (COLUMNS * axis.place(time)), time, each.getValue(), time.equals(expected));
+            Point point =
+                    new Point((int) (COLUMNS * axis.position(time)), time, each.getValue(), time.equals(expected));
             Point last = points.isEmpty() ? null : points.get(points.size() - 1);
             if (last != null && last.column() == point.column()) {
-                boolean further = one.shape() == SeriesShape.TROUGHS
+                boolean moreExtreme = one.shape() == SeriesShape.TROUGHS
                         ? point.value() < last.value()
                         : point.value() > last.value();
-                Point kept = further ? point : last;
+                Point kept = moreExtreme ? point : last;
                 points.set(
                         points.size() - 1,
                         new Point(kept.column(), kept.time(), kept.value(), last.joined() && point.joined()));
             } else {
                 points.add(point);
             }
-            expected = time.plus(step.length());
+            expected = time.plus(historyResolution.length());
         }
         return points;
     }
@@ -133,28 +134,30 @@ record SvgChart(String title, String about, ChartScale scale, List<ChartSeries> 
         if (one.projection().isEmpty() || one.values().isEmpty()) {
             return "";
         }
-        ChartProjection ahead = one.projection().get();
+        ChartProjection forecast = one.projection().get();
         Map.Entry<Instant, Double> last = one.values().lastEntry();
-        String start = HtmlFormat.format("M%.0f %.1f", WIDTH * axis.place(last.getKey()), y(last.getValue(), ticks));
+        String start = HtmlFormat.format("M%.0f %.1f", WIDTH * axis.position(last.getKey()), y(last.getValue(), ticks));
         Function<Instant, String> towards = full -> {
-            double way = Math.max(1, Duration.between(last.getKey(), full).toSeconds());
-            double part =
-                    Math.min(1, Duration.between(last.getKey(), axis.end()).toSeconds() / way);
-            double value = last.getValue() + part * (ahead.floor() - last.getValue());
-            return HtmlFormat.format("L%.0f %.1f", WIDTH * axis.place(full), y(value, ticks));
+            double secondsUntilFull =
+                    Math.max(1, Duration.between(last.getKey(), full).toSeconds());
+            double fraction =
+                    Math.min(1, Duration.between(last.getKey(), axis.end()).toSeconds() / secondsUntilFull);
+            double value = last.getValue() + fraction * (forecast.floor() - last.getValue());
+            return HtmlFormat.format("L%.0f %.1f", WIDTH * axis.position(full), y(value, ticks));
         };
-        String corner = ahead.earliest().isBefore(axis.end()) && ahead.latest().isAfter(axis.end())
-                ? HtmlFormat.format("H%d", WIDTH)
-                : "";
-        return "<path class=\"range\" d=\"" + start + towards.apply(ahead.earliest()) + corner
-                + towards.apply(ahead.latest()) + "Z\"/><path class=\"line ahead\" d=\"" + start
-                + towards.apply(ahead.likely()) + "\"/>";
+        String corner =
+                forecast.earliest().isBefore(axis.end()) && forecast.latest().isAfter(axis.end())
+                        ? HtmlFormat.format("H%d", WIDTH)
+                        : "";
+        return "<path class=\"range\" d=\"" + start + towards.apply(forecast.earliest()) + corner
+                + towards.apply(forecast.latest()) + "Z\"/><path class=\"line ahead\" d=\"" + start
+                + towards.apply(forecast.likely()) + "\"/>";
     }
 
     private double y(double value, List<Double> ticks) {
         double bottom = ticks.get(0);
         double top = ticks.get(ticks.size() - 1);
-        double part = scale == ChartScale.MICROS ? Math.log(value / bottom) / Math.log(top / bottom) : value / top;
-        return HEIGHT * (1 - Math.min(1, part));
+        double fraction = scale == ChartScale.MICROS ? Math.log(value / bottom) / Math.log(top / bottom) : value / top;
+        return HEIGHT * (1 - Math.min(1, fraction));
     }
 }

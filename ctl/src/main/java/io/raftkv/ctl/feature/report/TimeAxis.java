@@ -20,7 +20,7 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
     /** As many as fit on a phone. */
     private static final int TICKS_MAX = 5;
 
-    private static final List<TickInterval> PACES = Stream.of(
+    private static final List<TickInterval> TICK_INTERVALS = Stream.of(
                     TickInterval.of(ChronoUnit.MINUTES, ChronoField.MINUTE_OF_HOUR, "HH:mm", 1, 2, 5, 10, 15, 30),
                     TickInterval.of(ChronoUnit.HOURS, ChronoField.HOUR_OF_DAY, "HH:mm", 1, 2, 3, 6, 12),
                     TickInterval.of(ChronoUnit.DAYS, ChronoField.EPOCH_DAY, "d MMM", 1, 2, 4, 7, 10, 14, 21),
@@ -38,29 +38,30 @@ record TimeAxis(Instant start, Instant end, ZoneId zone) {
     }
 
     /** From 0 at the left edge to 1 at the right one. */
-    double place(Instant time) {
-        double part = (double) Duration.between(start, time).toSeconds()
+    double position(Instant time) {
+        double fraction = (double) Duration.between(start, time).toSeconds()
                 / Math.max(1, Duration.between(start, end).toSeconds());
-        return Math.max(0, Math.min(1, part));
+        return Math.max(0, Math.min(1, fraction));
     }
 
     SortedMap<Instant, String> ticks() {
-        Duration least = Duration.between(start, end).dividedBy(TICKS_MAX);
-        TickInterval pace = PACES.stream()
+        Duration minInterval = Duration.between(start, end).dividedBy(TICKS_MAX);
+        TickInterval tickInterval = TICK_INTERVALS.stream()
                 .filter(each ->
-                        each.unit().getDuration().multipliedBy(each.every()).compareTo(least) >= 0)
+                        each.unit().getDuration().multipliedBy(each.every()).compareTo(minInterval) >= 0)
                 .findFirst()
-                .orElse(PACES.get(PACES.size() - 1));
-        ZonedDateTime time = pace.unit() == ChronoUnit.MONTHS
+                .orElse(TICK_INTERVALS.get(TICK_INTERVALS.size() - 1));
+        ZonedDateTime time = tickInterval.unit() == ChronoUnit.MONTHS
                 ? start.atZone(zone).withDayOfMonth(1).truncatedTo(ChronoUnit.DAYS)
-                : start.atZone(zone).truncatedTo(pace.unit());
+                : start.atZone(zone).truncatedTo(tickInterval.unit());
         SortedMap<Instant, String> ticks = new TreeMap<>();
-        for (; !time.toInstant().isAfter(end); time = time.plus(1, pace.unit())) {
-            if (!time.toInstant().isBefore(start) && time.getLong(pace.field()) % pace.every() == 0) {
-                boolean newDay = pace.unit().isTimeBased() && time.toLocalTime().equals(LocalTime.MIDNIGHT);
+        for (; !time.toInstant().isAfter(end); time = time.plus(1, tickInterval.unit())) {
+            if (!time.toInstant().isBefore(start) && time.getLong(tickInterval.field()) % tickInterval.every() == 0) {
+                boolean newDay =
+                        tickInterval.unit().isTimeBased() && time.toLocalTime().equals(LocalTime.MIDNIGHT);
                 ticks.put(
                         time.toInstant(),
-                        DateTimeFormatter.ofPattern(newDay ? "d MMM" : pace.pattern(), Locale.ENGLISH)
+                        DateTimeFormatter.ofPattern(newDay ? "d MMM" : tickInterval.pattern(), Locale.ENGLISH)
                                 .format(time));
             }
         }

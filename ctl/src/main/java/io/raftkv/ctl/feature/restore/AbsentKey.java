@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  *     null}
  */
 record AbsentKey(String key, String meant) {
-    private static final String ALL_BELOW = "*";
+    private static final String WILDCARD = "*";
 
     /** @param existed whether there was a key of that name */
     static AbsentKey of(String key, Predicate<String> existed) {
-        String clean = Normalizer.normalize(withoutMarks(key).replaceFirst("^/+", ""), Form.NFC);
+        String clean = Normalizer.normalize(stripPasteArtifacts(key).replaceFirst("^/+", ""), Form.NFC);
         Optional<String> meant = Stream.of(
-                        withoutMarks(key),
+                        stripPasteArtifacts(key),
                         key.replaceFirst("^/+", ""),
                         '/' + key,
                         clean,
@@ -43,18 +43,19 @@ record AbsentKey(String key, String meant) {
     }
 
     /** Blanks, line ends of Windows and quotes belong to a list, seldom to a key. */
-    private static String withoutMarks(String key) {
+    private static String stripPasteArtifacts(String key) {
         String bare = key.strip().replaceFirst("^\uFEFF", "");
         boolean quoted = bare.length() > 1 && bare.charAt(0) == bare.charAt(bare.length() - 1);
         return quoted && (bare.startsWith("'") || bare.startsWith("\"")) ? bare.substring(1, bare.length() - 1) : bare;
     }
 
-    String words() {
-        String name = "'" + TerminalEscaper.ofMessage(key).replace("\n", "\\n").replace("\t", "\\t") + "'";
+    String describe() {
+        String name =
+                "'" + TerminalEscaper.escapeMessage(key).replace("\n", "\\n").replace("\t", "\\t") + "'";
         if (meant != null) {
             return name + ": did you mean " + meant + "?";
         }
-        return key.endsWith(ALL_BELOW)
+        return key.endsWith(WILDCARD)
                 ? name + ": for all keys with this prefix, use --prefix " + key.substring(0, key.length() - 1)
                 : name;
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param raftEnabled empty when it could not be read, like {@code bootstrap}
  */
 record BootstrapCandidate(NodeJoinSettings joiner, Optional<Boolean> raftEnabled, Optional<Boolean> bootstrap) {
-    boolean founds() {
+    boolean bootstraps() {
         return bootstrap.orElse(false) || isAlone();
     }
 

@@ -16,12 +16,12 @@ final class BootstrapNodeSelector {
     /**
      * The founder first, then the others in the order in which they can join it.
      *
-     * @param leftOut URLs of nodes that are not restored
+     * @param excluded URLs of nodes that are not restored
      * @throws CtlException naming the line that a configuration lacks
      */
-    public static List<String> order(List<BootstrapCandidate> nodes, Set<String> leftOut) {
-        BootstrapCandidate founder = nodes.stream()
-                .filter(BootstrapCandidate::founds)
+    public static List<String> order(List<BootstrapCandidate> nodes, Set<String> excluded) {
+        BootstrapCandidate bootstrapNode = nodes.stream()
+                .filter(BootstrapCandidate::bootstraps)
                 .findFirst()
                 .or(() -> nodes.stream()
                         .filter(node -> node.bootstrap().isEmpty())
@@ -31,7 +31,7 @@ final class BootstrapNodeSelector {
                         "no node is configured to bootstrap the restored cluster",
                         "raft.bootstrap: true"));
         List<BootstrapCandidate> others =
-                nodes.stream().filter(node -> !node.equals(founder)).toList();
+                nodes.stream().filter(node -> !node.equals(bootstrapNode)).toList();
         if (!others.isEmpty()) {
             nodes.stream().filter(BootstrapCandidate::isAlone).findFirst().ifPresent(alone -> {
                 throw refused(
@@ -40,11 +40,11 @@ final class BootstrapNodeSelector {
                         "raft.enabled: true");
             });
         }
-        List<String> order = new ArrayList<>(List.of(founder.joiner().node()));
+        List<String> order = new ArrayList<>(List.of(bootstrapNode.joiner().node()));
         order.addAll(JoinOrder.of(
-                founder.joiner().url(),
+                bootstrapNode.joiner().url(),
                 others.stream().map(BootstrapCandidate::joiner).toList(),
-                leftOut));
+                excluded));
         return order;
     }
 

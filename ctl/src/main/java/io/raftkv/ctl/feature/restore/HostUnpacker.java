@@ -37,7 +37,8 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
     @Override
     public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
         // Before the long way to the host: a damaged archive is not worth it.
-        RestorePoint point = parameters.require(verified.isPresent() ? verified.get() : read(parameters, listener));
+        RestorePoint point =
+                parameters.requireSamePoint(verified.isPresent() ? verified.get() : read(parameters, listener));
         Path copies = directory.resolveSibling(COPIES);
         List<Path> archives =
                 point.archives().stream().map(VerifiedBackup::archive).toList();
@@ -67,8 +68,8 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         listener.note("unpacking on " + host.node());
         // It ends when this process does: else it would go on in a directory that is taken back, or unpacked into
         // anew.
-        agent.throwaway().run(command, line -> {});
-        host.require(host.privileged("rm", "-r", "--", copies.toString()).within(HostCommand.NO_LIMIT));
+        agent.exitWithParent().run(command, line -> {});
+        host.require(host.privileged("rm", "-r", "--", copies.toString()).withTimeout(HostCommand.NO_LIMIT));
     }
 
     private RestorePoint read(RestoreParameters parameters, ProgressListener listener) throws IOException {
@@ -84,8 +85,8 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
         return bytes;
     }
 
-    private void copy(Path archive, Path there, IntConsumer progress) throws IOException {
-        CopySource source = () -> new FilterInputStream(DecryptingInputStream.plain(archive, key)) {
+    private void copy(Path archive, Path destination, IntConsumer progress) throws IOException {
+        CopySource source = () -> new FilterInputStream(DecryptingInputStream.openPlaintext(archive, key)) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
                 int count = super.read(target, offset, length);
@@ -93,6 +94,6 @@ record HostUnpacker(Host host, OfflineAgentRunner agent, Optional<RestorePoint> 
                 return count;
             }
         };
-        host.copy(source, archive.toString(), HostFile.of(there.toString(), "0600"), HostCommand.NO_LIMIT);
+        host.copy(source, archive.toString(), HostFile.of(destination.toString(), "0600"), HostCommand.NO_LIMIT);
     }
 }

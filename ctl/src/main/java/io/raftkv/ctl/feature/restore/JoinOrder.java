@@ -24,30 +24,31 @@ final class JoinOrder {
      *     configuration has to say
      */
     public static List<String> of(String serving, List<NodeJoinSettings> joiners, Set<String> lost) {
-        Set<String> silent = new HashSet<>(lost);
-        joiners.forEach(joiner -> silent.add(joiner.url()));
-        List<NodeJoinSettings> left = new ArrayList<>(joiners);
+        Set<String> unavailable = new HashSet<>(lost);
+        joiners.forEach(nodeJoinSettings -> unavailable.add(nodeJoinSettings.url()));
+        List<NodeJoinSettings> remaining = new ArrayList<>(joiners);
         List<String> order = new ArrayList<>();
-        while (!left.isEmpty()) {
-            NodeJoinSettings next = left.stream()
-                    .filter(joiner -> joiner.asks() == null || !silent.containsAll(joiner.asks()))
+        while (!remaining.isEmpty()) {
+            NodeJoinSettings next = remaining.stream()
+                    .filter(nodeJoinSettings ->
+                            nodeJoinSettings.asks() == null || !unavailable.containsAll(nodeJoinSettings.asks()))
                     .findFirst()
-                    .orElseThrow(() -> lonely(left.get(0), serving));
-            left.remove(next);
-            silent.remove(next.url());
+                    .orElseThrow(() -> cannotRejoin(remaining.get(0), serving));
+            remaining.remove(next);
+            unavailable.remove(next.url());
             order.add(next.node());
         }
         return order;
     }
 
-    private static CtlException lonely(NodeJoinSettings joiner, String serving) {
+    private static CtlException cannotRejoin(NodeJoinSettings nodeJoinSettings, String serving) {
         return new CtlException(
                 ExitCode.REFUSED,
-                joiner.node() + " would be unable to rejoin the cluster: its raft.join_addr has "
-                        + (joiner.asks().isEmpty()
+                nodeJoinSettings.node() + " would be unable to rejoin the cluster: its raft.join_addr has "
+                        + (nodeJoinSettings.asks().isEmpty()
                                 ? "no address"
-                                : "only addresses of lost nodes, " + String.join(", ", joiner.asks())),
-                "on " + joiner.node() + ", in " + joiner.file() + ": raft.join_addr: [\"" + serving
+                                : "only addresses of lost nodes, " + String.join(", ", nodeJoinSettings.asks())),
+                "on " + nodeJoinSettings.node() + ", in " + nodeJoinSettings.file() + ": raft.join_addr: [\"" + serving
                         + "\"], then run this command again");
     }
 }

@@ -48,10 +48,10 @@ final class KeyRestoreDiff {
     private static final int BATCH_BYTES_MAX = 400 << 10;
 
     private final Path file;
-    private final Map<KeyDiffKind, KeyListPreview> found = new EnumMap<>(KeyDiffKind.class);
+    private final Map<KeyDiffKind, KeyListPreview> changed = new EnumMap<>(KeyDiffKind.class);
     private final List<AbsentKey> absent = new ArrayList<>();
-    private KeyListPreview ofSessions = KeyListPreview.NONE;
-    private final Map<KeyDiffKind, byte[]> firstTimed = new EnumMap<>(KeyDiffKind.class);
+    private KeyListPreview sessionKeys = KeyListPreview.NONE;
+    private final Map<KeyDiffKind, byte[]> firstKeyWithTtl = new EnumMap<>(KeyDiffKind.class);
 
     private KeyRestoreDiff(Path file) {
         this.file = file;
@@ -59,19 +59,20 @@ final class KeyRestoreDiff {
 
     /** @param file empty; afterwards it has the changes, one on each line */
     static KeyRestoreDiff compare(
-            AgentClient then, AgentClient now, List<String> prefixes, List<String> keys, Path file) throws IOException {
+            AgentClient restored, AgentClient live, List<String> prefixes, List<String> keys, Path file)
+            throws IOException {
         KeyRestoreDiff changes = new KeyRestoreDiff(file);
         try (BufferedWriter writer = Files.newBufferedWriter(file)) {
             for (String prefix : prefixes) {
-                if (!changes.compare(listed(then, prefix), listed(now, prefix), writer)) {
+                if (!changes.compare(listed(restored, prefix), listed(live, prefix), writer)) {
                     changes.absent.add(AbsentKey.of(
-                            prefix, each -> listed(then, each).get().isPresent()));
+                            prefix, each -> listed(restored, each).get().isPresent()));
                 }
             }
             for (String key : keys) {
-                if (!changes.compare(single(then, key), single(now, key), writer)) {
-                    changes.absent.add(
-                            AbsentKey.of(key, each -> single(then, each).get().isPresent()));
+                if (!changes.compare(single(restored, key), single(live, key), writer)) {
+                    changes.absent.add(AbsentKey.of(
+                            key, each -> single(restored, each).get().isPresent()));
                 }
             }
         }
@@ -80,14 +81,14 @@ final class KeyRestoreDiff {
 
     private static Supplier<Optional<KeyRecord>> listed(AgentClient client, String prefix) {
         KeyPager pages =
-                new KeyPager(client, KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPage(true)), 0);
+                new KeyPager(client, KeyQuery.ofPrefix(Optional.of(prefix), true, KeyPager.firstPageSize(true)), 0);
         return () -> pages.next().map(KeyRecord::parse);
     }
 
     private static Supplier<Optional<KeyRecord>> single(AgentClient client, String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        Iterator<KeyRecord> found = read(client, bytes).iterator();
-        return () -> found.hasNext() ? Optional.of(found.next()) : Optional.empty();
+        Iterator<KeyRecord> changed = read(client, bytes).iterator();
+        return () -> changed.hasNext() ? Optional.of(changed.next()) : Optional.empty();
     }
 
     private static List<KeyRecord> read(AgentClient client, byte[] key) {
@@ -103,14 +104,14 @@ final class KeyRestoreDiff {
     }
 
     /**
-     * @param then gives the keys in their order, and then nothing; so does {@code now}
+     * @param restored gives the keys in their order, and then nothing; so does {@code live}
      * @return whether there is any
      */
     private boolean compare(
-            Supplier<Optional<KeyRecord>> then, Supplier<Optional<KeyRecord>> now, BufferedWriter writer)
+            Supplier<Optional<KeyRecord>> restored, Supplier<Optional<KeyRecord>> live, BufferedWriter writer)
             throws IOException {
-        Optional<KeyRecord> before = then.get();
-        Optional<KeyRecord> after = now.get();
+        Optional<KeyRecord> before = restored.get();
+        Optional<KeyRecord> after = live.get();
         boolean any = before.isPresent() || after.isPresent();
         while (before.isPresent() || after.isPresent()) {
             int order = before.isEmpty()
@@ -120,9 +121,9 @@ final class KeyRestoreDiff {
                             : Arrays.compareUnsigned(
                                     before.get().key(), after.get().key());
             if (order <= 0 && before.get().isOfSession()) {
-                ofSessions = ofSessions.with(text(before.get().key()));
+                sessionKeys = sessionKeys.with(text(before.get().key()));
             } else if (order >= 0 && after.get().isOfSession()) {
-                ofSessions = ofSessions.with(text(after.get().key()));
+                sessionKeys = sessionKeys.with(text(after.get().key()));
             } else if (order < 0) {
                 add(KeyDiffKind.DELETED, before.get(), 0, writer);
             } else if (order > 0) {
@@ -130,28 +131,28 @@ final class KeyRestoreDiff {
             } else if (differ(before.get(), after.get())) {
                 add(KeyDiffKind.CHANGED, before.get(), after.get().revision(), writer);
             }
-            before = order <= 0 ? then.get() : before;
-            after = order >= 0 ? now.get() : after;
+            before = order <= 0 ? restored.get() : before;
+            after = order >= 0 ? live.get() : after;
         }
         return any;
     }
 
     /** Time passing is no change; that a key has got a ttl, or has lost it, is one. */
-    private static boolean differ(KeyRecord then, KeyRecord now) {
-        return !Arrays.equals(then.value(), now.value())
-                || then.life().ttl().isPresent() != now.life().ttl().isPresent();
+    private static boolean differ(KeyRecord restored, KeyRecord live) {
+        return !Arrays.equals(restored.value(), live.value())
+                || restored.life().ttl().isPresent() != live.life().ttl().isPresent();
     }
 
     /** @param revision that the key has now; 0 where there is none */
     private void add(KeyDiffKind kind, KeyRecord record, long revision, BufferedWriter writer) throws IOException {
-        KeyTtl life = kind == KeyDiffKind.CREATED ? KeyTtl.PERMANENT : record.life();
-        if (life.ttl().isPresent()) {
-            firstTimed.putIfAbsent(kind, record.key());
+        KeyTtl keyTtl = kind == KeyDiffKind.CREATED ? KeyTtl.PERMANENT : record.life();
+        if (keyTtl.ttl().isPresent()) {
+            firstKeyWithTtl.putIfAbsent(kind, record.key());
         }
-        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, life).toJson();
+        ObjectNode line = new KeyRecord(record.key(), record.value(), revision, keyTtl).toJson();
         writer.write(line.put("kind", kind.name()).toString());
         writer.write('\n');
-        found.merge(
+        changed.merge(
                 kind,
                 KeyListPreview.NONE.with(text(record.key())),
                 (known, one) -> known.with(one.shown().get(0)));
@@ -162,18 +163,18 @@ final class KeyRestoreDiff {
                 .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(key));
     }
 
-    KeyListPreview found(KeyDiffKind kind) {
-        return found.getOrDefault(kind, KeyListPreview.NONE);
+    KeyListPreview changed(KeyDiffKind kind) {
+        return changed.getOrDefault(kind, KeyListPreview.NONE);
     }
 
     /** Keys that belong to a session, then or now. */
-    KeyListPreview ofSessions() {
-        return ofSessions;
+    KeyListPreview sessionKeys() {
+        return sessionKeys;
     }
 
     /** One of the keys of these kinds that would come back with a ttl. */
-    Optional<byte[]> anyTimed(Predicate<KeyDiffKind> wanted) {
-        return firstTimed.keySet().stream().filter(wanted).findFirst().map(firstTimed::get);
+    Optional<byte[]> anyKeyWithTtl(Predicate<KeyDiffKind> filter) {
+        return firstKeyWithTtl.keySet().stream().filter(filter).findFirst().map(firstKeyWithTtl::get);
     }
 
     /** What was asked for, and was there neither then nor is now. */
@@ -186,19 +187,19 @@ final class KeyRestoreDiff {
      *
      * @param beforeEach request; throws when no more shall be sent
      */
-    KeyRestoreResult write(AgentClient cluster, Predicate<KeyDiffKind> wanted, Runnable beforeEach) throws IOException {
-        ChangeWriter writing = new ChangeWriter(cluster, beforeEach);
+    KeyRestoreResult write(AgentClient cluster, Predicate<KeyDiffKind> filter, Runnable beforeEach) throws IOException {
+        ChangeWriter changeWriter = new ChangeWriter(cluster, beforeEach);
         List<Change> batch = new ArrayList<>();
         long bytes = 0;
         try (BufferedReader lines = Files.newBufferedReader(file)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode json = Json.mapper().readTree(line);
                 Change change = new Change(KeyDiffKind.valueOf(json.path("kind").asText()), KeyRecord.parse(json));
-                if (!wanted.test(change.kind())) {
+                if (!filter.test(change.kind())) {
                     continue;
                 }
                 if (batch.size() == BATCH_MAX || bytes + line.length() > BATCH_BYTES_MAX) {
-                    writing.write(batch);
+                    changeWriter.write(batch);
                     batch.clear();
                     bytes = 0;
                 }
@@ -206,8 +207,8 @@ final class KeyRestoreDiff {
                 bytes += line.length();
             }
         }
-        writing.write(batch);
-        return new KeyRestoreResult(writing.count, writing.leftAlone);
+        changeWriter.write(batch);
+        return new KeyRestoreResult(changeWriter.count, changeWriter.skipped);
     }
 
     /** @param record the key with its value and its time left of then, and its revision of now */
@@ -223,7 +224,7 @@ final class KeyRestoreDiff {
             if (kind == KeyDiffKind.CREATED) {
                 operation.remove(List.of("value", "encoding"));
             }
-            record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyTtl.text(ttl)));
+            record.life().ttl().ifPresent(ttl -> operation.put("ttl", KeyTtl.format(ttl)));
             operations.add(operation.put("op", kind == KeyDiffKind.CREATED ? "delete" : "put"));
             condition.remove(List.of("value", "encoding"));
             conditions.add(condition);
@@ -234,7 +235,7 @@ final class KeyRestoreDiff {
         private final AgentClient cluster;
         private final Runnable beforeEach;
         private long count;
-        private KeyListPreview leftAlone = KeyListPreview.NONE;
+        private KeyListPreview skipped = KeyListPreview.NONE;
 
         ChangeWriter(AgentClient cluster, Runnable beforeEach) {
             this.cluster = cluster;
@@ -269,7 +270,7 @@ final class KeyRestoreDiff {
                 if (written) {
                     count++;
                 } else {
-                    leftAlone = leftAlone.with(text(record.key()));
+                    skipped = skipped.with(text(record.key()));
                 }
             }
         }

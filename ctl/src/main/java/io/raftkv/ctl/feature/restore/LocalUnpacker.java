@@ -18,12 +18,12 @@ import java.util.Optional;
 record LocalUnpacker(Optional<RestorePoint> verified, Optional<BackupKey> key) implements Unpacker {
     @Override
     public void unpack(RestoreParameters parameters, Path directory, ProgressListener listener) throws IOException {
-        BackupExtractor extractor = new BackupExtractor(new LocalDisk(), key).toStartOn();
+        BackupExtractor extractor = new BackupExtractor(new LocalDisk(), key).forDirectStart();
         if (verified.isPresent()) {
-            RestorePoint point = parameters.require(verified.get());
+            RestorePoint point = parameters.requireSamePoint(verified.get());
             extractor.extract(point, directory, parameters.newCluster(), listener::bytes);
         } else {
-            parameters.require(extractor.extract(
+            parameters.requireSamePoint(extractor.extract(
                     parameters.archives(), parameters.target(), directory, parameters.newCluster(), listener::bytes));
         }
     }

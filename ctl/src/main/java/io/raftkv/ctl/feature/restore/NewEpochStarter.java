@@ -23,43 +23,43 @@ import java.util.Optional;
  */
 record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     /** Number of the node that founds it; those that join have the numbers after it. */
-    static final int FOUNDER = 0;
+    static final int BOOTSTRAP_INDEX = 0;
 
     NewEpochStarter {
         places = List.copyOf(places);
     }
 
-    ManagedNode node(int number) {
-        return nodes.all().get(number);
+    ManagedNode node(int index) {
+        return nodes.all().get(index);
     }
 
-    MovableDataDirectory data(int number) {
-        return node(number).data(places.get(number));
+    MovableDataDirectory data(int index) {
+        return node(index).data(places.get(index));
     }
 
-    Timeouts patience() {
-        return nodes.cluster().patience();
+    Timeouts timeouts() {
+        return nodes.cluster().timeouts();
     }
 
-    void start(int number, ProgressListener listener) throws IOException {
-        if (number == FOUNDER) {
-            found(listener);
+    void start(int index, ProgressListener listener) throws IOException {
+        if (index == BOOTSTRAP_INDEX) {
+            bootstrap(listener);
             return;
         }
-        if (places.get(number).aside().isPresent()) { // an agent may not be allowed to create its own directory
-            data(number).move(DataMove.PROVIDE);
+        if (places.get(index).aside().isPresent()) { // an agent may not be allowed to create its own directory
+            data(index).move(DataMove.PROVIDE);
         }
-        node(number).service().start(patience().start());
-        awaitServing(node(number), true, listener);
+        node(index).service().start(timeouts().start());
+        awaitServing(node(index), true, listener);
     }
 
     /**
      * Also starts nodes that joined before an interruption: they have votes, and the founder cannot serve without them.
      */
-    private void found(ProgressListener listener) {
-        ManagedNode founder = nodes.founder();
-        List<String> ids = new ArrayList<>(List.of(founder.id()));
-        for (int i = FOUNDER + 1; i < places.size(); i++) {
+    private void bootstrap(ProgressListener listener) {
+        ManagedNode bootstrapNode = nodes.bootstrapNode();
+        List<String> ids = new ArrayList<>(List.of(bootstrapNode.id()));
+        for (int i = BOOTSTRAP_INDEX + 1; i < places.size(); i++) {
             if (hasJoined(i, listener)) {
                 ids.add(node(i).id());
             }
@@ -67,19 +67,19 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
         try {
             nodes.start(ids);
         } catch (CtlException e) {
-            if (founder.service().status().isDown()) {
+            if (bootstrapNode.service().status().isDown()) {
                 throw e;
             }
             listener.note(e.getMessage());
         }
         try {
-            awaitServing(founder, false, listener);
+            awaitServing(bootstrapNode, false, listener);
         } catch (RunningNodeUnreachableException e) {
-            if (founder.service().status().isDown()) {
+            if (bootstrapNode.service().status().isDown()) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        founder.id() + " has stopped again",
-                        "raftkvctl node logs " + founder.id(),
+                        bootstrapNode.id() + " has stopped again",
+                        "raftkvctl node logs " + bootstrapNode.id(),
                         e);
             }
             throw e;
@@ -87,11 +87,11 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
     }
 
     /** A host that is away must not hold up the others: it may not be needed, and has a step of its own. */
-    private boolean hasJoined(int number, ProgressListener listener) {
+    private boolean hasJoined(int index, ProgressListener listener) {
         try {
-            return data(number).hasBegunAnew();
+            return data(index).wasOpenedAfterSetAside();
         } catch (IOException | CtlException e) {
-            listener.note(node(number).id() + " is unreachable: " + e.getMessage());
+            listener.note(node(index).id() + " is unreachable: " + e.getMessage());
             return false;
         }
     }
@@ -102,24 +102,25 @@ record NewEpochStarter(NodeGroup nodes, List<DataLocation> places) {
      * @param joins whether any answer counts as progress: a joining node does not tell how much it has received
      */
     private void awaitServing(ManagedNode node, boolean joins, ProgressListener listener) {
-        long[] answers = {0};
-        patience()
-                .until(
-                        patience().progress(),
+        long[] responses = {0};
+        timeouts()
+                .awaitCondition(
+                        timeouts().progress(),
                         () -> {
                             if (node.isReady()) {
                                 return Optional.empty();
                             }
                             Optional<NodeProgress> now = node.progress();
-                            answers[0] += now.isPresent() ? 1 : 0;
+                            responses[0] += now.isPresent() ? 1 : 0;
                             long applied = now.map(NodeProgress::applied).orElse(0L);
-                            String words = now.filter(told -> told.applied() < told.last())
-                                    .map(told -> "applying log entry " + told.applied() + " of " + told.last())
+                            String status = now.filter(reported -> reported.applied() < reported.last())
+                                    .map(reported ->
+                                            "applying log entry " + reported.applied() + " of " + reported.last())
                                     .orElse("not ready yet");
-                            return Optional.of(new UnmetCondition(words, joins ? answers[0] : applied));
+                            return Optional.of(new UnmetCondition(status, joins ? responses[0] : applied));
                         },
                         listener::note,
-                        words -> answers[0] == 0
+                        status -> responses[0] == 0
                                 ? new RunningNodeUnreachableException(node.id(), node.http())
                                 : new CtlException(
                                         ExitCode.TIMEOUT,

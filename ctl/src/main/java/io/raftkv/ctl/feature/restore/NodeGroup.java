@@ -44,22 +44,22 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
     static NodeGroup of(Invocation invocation, List<RestoreDestination> places) {
         Cluster cluster = invocation.cluster();
         List<ManagedNode> nodes = new ArrayList<>();
-        for (RestoreDestination place : places) {
+        for (RestoreDestination restoreDestination : places) {
             nodes.add(invocation
                     .context()
-                    .node(place.node())
-                    .filter(entry -> entry.dataDirectory().equals(Path.of(place.data())))
+                    .node(restoreDestination.node())
+                    .filter(entry -> entry.dataDirectory().equals(Path.of(restoreDestination.data())))
                     .map(cluster::node)
                     .orElseThrow(() -> new CtlException(
                             ExitCode.REFUSED,
-                            "'" + invocation.context().name() + "' no longer has a node " + place.node()
-                                    + " with its data in " + place.data(),
+                            "'" + invocation.context().name() + "' no longer has a node " + restoreDestination.node()
+                                    + " with its data in " + restoreDestination.data(),
                             "raftkvctl context show; to add the node again: raftkvctl context add --replace")));
         }
         return new NodeGroup(cluster, nodes);
     }
 
-    ManagedNode founder() {
+    ManagedNode bootstrapNode() {
         return all.get(0);
     }
 
@@ -73,18 +73,18 @@ record NodeGroup(Cluster cluster, List<ManagedNode> all) {
 
     /** Stops them at the same time: one after the other, the last ones would wait for a majority that is gone. */
     void stop() {
-        together(all, service -> service.stop(cluster.patience().stop()));
+        inParallel(all, service -> service.stop(cluster.timeouts().stop()));
     }
 
     /** Starts some of them at the same time: a member alone has no majority, and would not serve. */
     void start(Collection<String> ids) {
-        together(
+        inParallel(
                 all.stream().filter(node -> ids.contains(node.id())).toList(),
-                service -> service.start(cluster.patience().start()));
+                service -> service.start(cluster.timeouts().start()));
     }
 
-    private static void together(List<ManagedNode> nodes, Consumer<HostService> action) {
-        Parallel.each(nodes, node -> {
+    private static void inParallel(List<ManagedNode> nodes, Consumer<HostService> action) {
+        Parallel.map(nodes, node -> {
             action.accept(node.service());
             return node;
         });

@@ -27,58 +27,63 @@ import java.util.Optional;
  * gone with its data when this is closed.
  */
 final class PointInTimeView implements AutoCloseable {
-    private static final Duration READY_WITHIN = Duration.ofMinutes(10);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
 
-    private final TemporaryRestoreDirectory place;
+    private final TemporaryRestoreDirectory workspace;
     private final ThrowawayAgent agent;
     private final RestorePoint point;
 
-    private PointInTimeView(TemporaryRestoreDirectory place, ThrowawayAgent agent, RestorePoint point) {
-        this.place = place;
+    private PointInTimeView(TemporaryRestoreDirectory workspace, ThrowawayAgent agent, RestorePoint point) {
+        this.workspace = workspace;
         this.agent = agent;
         this.point = point;
     }
 
     /** @param directory with room for all the data of the backup */
     static PointInTimeView open(Invocation invocation, RestoreSelection selection, Path directory) throws IOException {
-        Path program = AgentBinaryLocator.find(invocation.environment());
+        Path binary = AgentBinaryLocator.find(invocation.environment());
         Output output = invocation.output();
         Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
         selection.fetch();
-        TemporaryRestoreDirectory place = TemporaryRestoreDirectory.claim(
-                directory, left -> output.remark("removed the files of an earlier command that was killed: " + left));
+        TemporaryRestoreDirectory workspace = TemporaryRestoreDirectory.create(
+                directory,
+                leftover ->
+                        output.warnUnlessQuiet("removed the files of an earlier command that was killed: " + leftover));
         try (StepProgress progress = new StepProgress(output)) {
             RestorePoint point;
-            try (Closeable kept = kept(selection, output)) {
+            try (Closeable archiveLock = archiveLock(selection, output)) {
                 point = new RestorePointSearch(new LocalDisk(), key)
-                        .find(selection.archives(), selection.target(), place.watched(progress.step("verify")));
-                TemporaryRestoreDirectory.requireRoom(directory, point.sizeBytes());
-                place.unpack(point, key, progress.step("unpack"));
+                        .find(
+                                selection.archives(),
+                                selection.target(),
+                                workspace.interruptible(progress.step("verify")));
+                TemporaryRestoreDirectory.requireDiskSpace(directory, point.sizeBytes());
+                workspace.unpack(point, key, progress.step("unpack"));
             }
-            return new PointInTimeView(place, started(invocation, program, place, selection), point);
+            return new PointInTimeView(workspace, startAgent(invocation, binary, workspace, selection), point);
         } catch (IOException | RuntimeException e) {
-            place.close();
+            workspace.close();
             throw e;
         }
     }
 
     /** While this is open, nobody deletes the archives. Those of a remote repository were copied here already. */
-    private static Closeable kept(RestoreSelection selection, Output output) throws IOException {
+    private static Closeable archiveLock(RestoreSelection selection, Output output) throws IOException {
         Optional<Repository> shared =
                 selection.repository().filter(each -> each.directory().isPresent());
         if (shared.isEmpty()) {
             return () -> {};
         }
-        RepositoryLock lock = shared.get().lockShared("restore keys", output::remark);
+        RepositoryLock lock = shared.get().lockShared("restore keys", output::warnUnlessQuiet);
         return lock::close;
     }
 
-    private static ThrowawayAgent started(
-            Invocation invocation, Path program, TemporaryRestoreDirectory place, RestoreSelection selection)
+    private static ThrowawayAgent startAgent(
+            Invocation invocation, Path binary, TemporaryRestoreDirectory workspace, RestoreSelection selection)
             throws IOException {
-        ThrowawayAgent agent = ThrowawayAgent.start(program, place);
+        ThrowawayAgent agent = ThrowawayAgent.start(binary, workspace);
         try {
-            agent.awaitReady(invocation.givenTimeout().orElse(READY_WITHIN));
+            agent.awaitReady(invocation.explicitTimeout().orElse(READY_TIMEOUT));
             return agent;
         } catch (UnrestorableException e) {
             agent.close();
@@ -100,17 +105,17 @@ final class PointInTimeView implements AutoCloseable {
 
     /** @throws io.raftkv.ctl.base.output.CtlException once Ctrl-C was pressed */
     void requireUninterrupted() {
-        place.requireUninterrupted();
+        workspace.requireUninterrupted();
     }
 
     /** A new file that goes with the rest. Only this user can read it. */
-    Path file(String name) throws IOException {
-        return Files.createFile(place.path().resolve(name));
+    Path createFile(String name) throws IOException {
+        return Files.createFile(workspace.path().resolve(name));
     }
 
     @Override
     public void close() throws IOException {
-        try (place) {
+        try (workspace) {
             agent.close();
         }
     }

@@ -57,19 +57,19 @@ record PreparedRestore(
      *     For a remote repository, what the catalogue says is enough
      */
     static PreparedRestore prepare(Invocation invocation, RestoreOptions options, boolean verify) throws IOException {
-        invocation.speakToAnyCluster();
+        invocation.allowAnyCluster();
         NodeGroup nodes =
                 options.dataDirectory() == null ? new RestoreNodeSelector(invocation).select(options.nodes()) : null;
         if (nodes == null) {
-            checkNotAnswering(invocation, options.dataDirectory());
+            requireNotRunning(invocation, options.dataDirectory());
         }
-        ClusterStatus now = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         RestoreSelection selection =
-                RestoreSelection.of(invocation, options.point(), Optional.ofNullable(now.clusterId()));
+                RestoreSelection.of(invocation, options.point(), Optional.ofNullable(status.clusterId()));
         Closeable lock = lock(invocation, selection);
         try {
             RestorePreview subject = subject(invocation, selection, verify);
-            return prepare(invocation, options, nodes, now, selection, subject, lock);
+            return prepare(invocation, options, nodes, status, selection, subject, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -80,7 +80,7 @@ record PreparedRestore(
             Invocation invocation,
             RestoreOptions options,
             NodeGroup nodes,
-            ClusterStatus now,
+            ClusterStatus status,
             RestoreSelection selection,
             RestorePreview subject,
             Closeable lock)
@@ -93,34 +93,34 @@ record PreparedRestore(
                 subject.point(),
                 options.newClusterId().map(UUID::toString).orElse(null),
                 nodes == null ? null : invocation.context().name(),
-                nodes == null ? List.of(place(null, NodeFiles.HERE, options.dataDirectory(), false)) : places(nodes),
+                nodes == null ? List.of(place(null, NodeFiles.LOCAL, options.dataDirectory(), false)) : places(nodes),
                 subject.contentBytes(),
                 selection
                         .repository()
                         .filter(repository -> repository.directory().isEmpty())
                         .map(Repository::location)
                         .orElse(null));
-        OperationRunner operations = new OperationRunner(invocation);
-        String id = operations.store().freeId();
+        OperationRunner operationRunner = new OperationRunner(invocation);
+        String id = operationRunner.store().newId();
         RestoreOperation kind = new RestoreOperation(invocation);
-        kind.whyUnproven(parameters)
+        kind.unverifiableReason(parameters)
                 .ifPresent(reason -> invocation.warn(
                         "the archive is verified, but the restored keys are neither counted nor hashed: " + reason));
         ReplacedCluster replaced = nodes == null
-                ? ReplacedCluster.ofDirectory(parameters, now, subject)
-                : ReplacedCluster.of(invocation, nodes, now, subject);
+                ? ReplacedCluster.ofDirectory(parameters, status, subject)
+                : ReplacedCluster.of(invocation, nodes, status, subject);
         List<String> notes = new ArrayList<>(selection.notes());
         notes.addAll(replaced.notes());
         String source = subject.point().clusterId();
         // Where nobody answers, these may be new machines beside a living cluster.
-        if (parameters.newCluster().isEmpty() && !source.equals(now.clusterId())) {
+        if (parameters.newCluster().isEmpty() && !source.equals(status.clusterId())) {
             notes.add("if the backup's source cluster, " + source
                     + ", is still running elsewhere, add --new-cluster-id so that both clusters can run;"
                     + " otherwise the restored nodes will refuse to start");
         }
         return new PreparedRestore(
                 selection,
-                operations,
+                operationRunner,
                 kind,
                 kind.procedure(parameters, id, subject.verified(), notes),
                 id,
@@ -131,14 +131,14 @@ record PreparedRestore(
     private static RestorePreview subject(Invocation invocation, RestoreSelection selection, boolean verify)
             throws IOException {
         Optional<BackupKey> key = RestoreOperation.key(selection.keyFile());
-        Optional<RestorePreview> catalogued = RestorePreview.catalogued(selection, key);
-        if (catalogued.isPresent()) {
-            return catalogued.get();
+        Optional<RestorePreview> fromCatalog = RestorePreview.fromCatalog(selection, key);
+        if (fromCatalog.isPresent()) {
+            return fromCatalog.get();
         }
         selection.fetch();
-        Optional<RestorePreview> told = verify ? Optional.empty() : RestorePreview.told(selection, key);
-        if (told.isPresent()) {
-            return told.get();
+        Optional<RestorePreview> described = verify ? Optional.empty() : RestorePreview.fromManifest(selection, key);
+        if (described.isPresent()) {
+            return described.get();
         }
         try (OperationProgress progress = new OperationProgress(invocation.output())) {
             return RestorePreview.of(new RestorePointSearch(new LocalDisk(), key)
@@ -158,7 +158,7 @@ record PreparedRestore(
             return () -> {};
         }
         try {
-            return repository.get().lockShared("restore", invocation.output()::remark)::close;
+            return repository.get().lockShared("restore", invocation.output()::warnUnlessQuiet)::close;
         } catch (IOException e) {
             invocation.warn("cannot lock " + repository.get().location() + " (" + ErrorMessages.of(e)
                     + "): do not prune the repository until this restore has finished");
@@ -174,36 +174,37 @@ record PreparedRestore(
     private static List<RestoreDestination> places(NodeGroup nodes) throws IOException {
         List<RestoreDestination> places = new ArrayList<>();
         for (ManagedNode node : nodes.all()) {
-            boolean runs = !node.service().status().isDown();
-            places.add(place(node.id(), node.files(), node.dataDirectory(), runs));
+            boolean running = !node.service().status().isDown();
+            places.add(place(node.id(), node.files(), node.dataDirectory(), running));
         }
         return places;
     }
 
-    private static RestoreDestination place(String node, NodeFiles files, Path data, boolean runs) throws IOException {
-        Optional<Path> aside = files.asideFor(data);
+    private static RestoreDestination place(String node, NodeFiles files, Path data, boolean running)
+            throws IOException {
+        Optional<Path> aside = files.setAsidePath(data);
         return new RestoreDestination(
-                node, data.toString(), aside.map(Path::toString).orElse(null), runs);
+                node, data.toString(), aside.map(Path::toString).orElse(null), running);
     }
 
     /**
      * The lock in the directory is the reliable check; this one comes before a long verification and names the node.
      */
-    private static void checkNotAnswering(Invocation invocation, Path directory) {
+    private static void requireNotRunning(Invocation invocation, Path directory) {
         for (NodeEntry node : invocation.context().nodes()) {
             boolean same = node.isLocal()
                     && node.dataDir()
                             .map(Path::toAbsolutePath)
                             .filter(directory::equals)
                             .isPresent();
-            if (same && answers(invocation, node)) {
+            if (same && responds(invocation, node)) {
                 throw new CtlException(
                         ExitCode.LOCKED, node.id() + " is running and uses " + directory, "stop that agent first");
             }
         }
     }
 
-    private static boolean answers(Invocation invocation, NodeEntry node) {
+    private static boolean responds(Invocation invocation, NodeEntry node) {
         try {
             return node.id().equals(invocation.client().at(node.http()).health().nodeId());
         } catch (CtlException e) {
@@ -217,7 +218,7 @@ record PreparedRestore(
 
     CommandReport run() throws IOException {
         selection.fetch();
-        Operation done = operations.carryOut(kind, procedure, id);
+        Operation done = operations.execute(kind, procedure, id);
         return kind.report(done);
     }
 
@@ -226,7 +227,7 @@ record PreparedRestore(
      * hosts, what their configurations tell them, and members that would go on beside them. Changes nothing.
      */
     static final class RestoreNodeSelector {
-        private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+        private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
         private final Invocation invocation;
         private final Context context;
@@ -257,20 +258,20 @@ record PreparedRestore(
             if (chosen.isEmpty()) {
                 throw new CtlException(ExitCode.USAGE, "there would be no node left to restore");
             }
-            requireReached(chosen);
+            requireReachable(chosen);
             context.nodes().stream()
                     .filter(node -> !chosen.contains(node))
-                    .forEach(other -> requireApart(other, chosen));
-            Set<String> leftOut = context.nodes().stream()
+                    .forEach(other -> requireNotLiveMember(other, chosen));
+            Set<String> excluded = context.nodes().stream()
                     .filter(node -> !chosen.contains(node))
                     .map(NodeStartupConfig::url)
                     .collect(Collectors.toSet());
             List<String> order = BootstrapNodeSelector.order(
-                    chosen.stream().map(this::candidate).toList(), leftOut);
+                    chosen.stream().map(this::candidate).toList(), excluded);
             return NodeGroup.of(invocation, order);
         }
 
-        private void requireReached(List<NodeEntry> chosen) {
+        private void requireReachable(List<NodeEntry> chosen) {
             List<String> lost = new ArrayList<>();
             HostException first = null;
             for (NodeEntry node : chosen) {
@@ -278,7 +279,7 @@ record PreparedRestore(
                     invocation.hosts().service(node).status();
                 } catch (HostException e) {
                     if (node.ssh().isEmpty()) {
-                        throw notHere(node, e);
+                        throw notManageable(node, e);
                     }
                     if (e.problem() != HostProblem.HOST_UNREACHABLE && e.problem() != HostProblem.HOST_TIMEOUT) {
                         throw e;
@@ -300,23 +301,23 @@ record PreparedRestore(
         }
 
         /** That the inventory has no host for it may be a mistake. */
-        private CtlException notHere(NodeEntry node, HostException because) {
+        private CtlException notManageable(NodeEntry node, HostException cause) {
             return new CtlException(
                     ExitCode.USAGE,
-                    node.id() + " cannot be stopped and started: " + because.getMessage(),
+                    node.id() + " cannot be stopped and started: " + cause.getMessage(),
                     "if it runs on another machine: raftkvctl context add " + context.name()
                             + " --replace, with ssh=HOST for each node. For a stopped node on this machine: --data-dir DIR",
-                    because);
+                    cause);
         }
 
         /** A live member that is left out would keep running with the old data beside the restored nodes. */
-        private void requireApart(NodeEntry other, List<NodeEntry> chosen) {
+        private void requireNotLiveMember(NodeEntry other, List<NodeEntry> chosen) {
             List<String> members;
             try {
-                members = invocation.client().at(other.http()).withTimeout(ANSWER_MAX).nodes().nodes().stream()
+                members = invocation.client().at(other.http()).withTimeout(RESPONSE_TIMEOUT).nodes().nodes().stream()
                         .map(member -> member.id())
                         .toList();
-            } catch (CtlException silent) {
+            } catch (CtlException unreachable) {
                 return;
             }
             chosen.stream()
@@ -334,9 +335,10 @@ record PreparedRestore(
         }
 
         private BootstrapCandidate candidate(NodeEntry node) {
-            NodeStartupConfig told =
+            NodeStartupConfig described =
                     NodeStartupConfig.of(invocation.client(), invocation.hosts(), invocation.output(), node);
-            told.next()
+            described
+                    .next()
                     .value("storage.data_dir")
                     .map(Path::of)
                     .filter(directory -> !directory.equals(node.dataDirectory()))
@@ -348,7 +350,8 @@ record PreparedRestore(
                                 "raftkvctl context add " + context.name() + " --replace, with data_dir=" + directory
                                         + " for that node");
                     });
-            return new BootstrapCandidate(told.joiner(), told.isTrue("raft.enabled"), told.isTrue("raft.bootstrap"));
+            return new BootstrapCandidate(
+                    described.joiner(), described.isTrue("raft.enabled"), described.isTrue("raft.bootstrap"));
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMember> members) {
     /** The epoch of a running survivor that keeps its figures to itself. */
-    private static final long UNTOLD = 0;
+    private static final long UNKNOWN_EPOCH = 0;
 
     public QuorumLossCheck {
         survivors = List.copyOf(survivors);
@@ -36,12 +36,12 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                     "restore a backup: raftkvctl backup list, raftkvctl restore plan");
         }
         requireOneCluster();
-        requireNobodyAhead();
+        requireNoNewerEpoch();
         requireNoMajority();
     }
 
     private long highestEpoch() {
-        return survivors.stream().mapToLong(Survivor::epoch).max().orElse(UNTOLD);
+        return survivors.stream().mapToLong(Survivor::epoch).max().orElse(UNKNOWN_EPOCH);
     }
 
     private void requireOneCluster() {
@@ -61,7 +61,7 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
     }
 
     /** Who heard of a higher epoch than any survivor is in knows that somebody else has newer data. */
-    private void requireNobodyAhead() {
+    private void requireNoNewerEpoch() {
         long highest = highestEpoch();
         for (Survivor each : survivors) {
             if (each.supersededBy() > highest) {
@@ -82,20 +82,20 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
                 .filter(KnownMember::voter)
                 .map(KnownMember::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        List<String> left = survivors.stream()
-                .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNTOLD))
+        List<String> remaining = survivors.stream()
+                .filter(each -> each.isUsable() && (each.epoch() == highest || each.epoch() == UNKNOWN_EPOCH))
                 .map(Survivor::node)
                 .filter(voters::contains)
                 .toList();
         Quorum quorum = new Quorum(voters.size());
-        if (voters.isEmpty() || !quorum.isReachedBy(left.size())) {
+        if (voters.isEmpty() || !quorum.isReachedBy(remaining.size())) {
             return;
         }
-        List<String> toStart = left.stream().filter(down::contains).toList();
+        List<String> toStart = remaining.stream().filter(down::contains).toList();
         throw new CtlException(
                 ExitCode.REFUSED,
-                "quorum is not permanently lost: " + String.join(", ", left)
-                        + (left.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
+                "quorum is not permanently lost: " + String.join(", ", remaining)
+                        + (remaining.size() == 1 ? " has its" : " have their") + " data, and " + quorum.majority()
                         + " of " + voters.size() + (voters.size() == 1 ? " voter is" : " voters are") + " enough",
                 toStart.isEmpty()
                         ? "the nodes are running and will elect a leader once they can reach each other:"
@@ -108,29 +108,29 @@ record QuorumLossCheck(List<Survivor> survivors, Set<String> down, List<KnownMem
 
     /** Members that are not among the survivors, in the order of the configuration. */
     public List<String> missing() {
-        Set<String> there = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
+        Set<String> surviving = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
         return members.stream()
                 .map(KnownMember::name)
-                .filter(name -> !there.contains(name))
+                .filter(name -> !surviving.contains(name))
                 .toList();
     }
 
     /**
      * Holds what an operator said against what was seen.
      *
-     * @param given the ids that the operator gave up
+     * @param declared the ids that the operator gave up
      * @throws CtlException when one of them is there, or never was
      */
-    public void requireLost(Set<String> given) {
+    public void requireLost(Set<String> declared) {
         for (Survivor each : survivors) {
-            if (given.contains(each.node())) {
+            if (declared.contains(each.node())) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        "--lost: " + each.node() + " is not lost; its data still exists: " + each.reach(),
+                        "--lost: " + each.node() + " is not lost; its data still exists: " + each.describePosition(),
                         "--lost " + String.join(",", missing()));
             }
         }
-        List<String> unknown = new ArrayList<>(new TreeSet<>(given));
+        List<String> unknown = new ArrayList<>(new TreeSet<>(declared));
         unknown.removeAll(missing());
         if (!unknown.isEmpty()) {
             throw new CtlException(

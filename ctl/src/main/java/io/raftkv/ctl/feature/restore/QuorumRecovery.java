@@ -26,33 +26,33 @@ import java.util.TreeSet;
  */
 final class QuorumRecovery {
     /** How often a node may come up again while it is to be read. */
-    private static final int STOPS_MORE_MAX = 3;
+    private static final int STOP_RETRIES_MAX = 3;
 
     private final Invocation invocation;
-    private final SurvivorProbe survey;
+    private final SurvivorProbe probe;
     private final RecoveryPlanner planner;
     private final DataLossConsent consent;
     private final RecoverOperation kind;
-    private final OperationRunner operations;
+    private final OperationRunner operationRunner;
     private final String id;
-    private final SurvivorProbeResult seen;
+    private final SurvivorProbeResult observed;
     private final RecoveryParameters parameters;
 
     private QuorumRecovery(
             Invocation invocation,
             RecoveryPlanner planner,
             DataLossConsent consent,
-            SurvivorProbeResult seen,
+            SurvivorProbeResult observed,
             RecoveryParameters parameters)
             throws IOException {
         this.invocation = invocation;
-        this.survey = new SurvivorProbe(invocation);
+        this.probe = new SurvivorProbe(invocation);
         this.planner = planner;
         this.consent = consent;
         this.kind = new RecoverOperation(invocation);
-        this.operations = new OperationRunner(invocation);
-        this.id = operations.store().freeId();
-        this.seen = seen;
+        this.operationRunner = new OperationRunner(invocation);
+        this.id = operationRunner.store().newId();
+        this.observed = observed;
         this.parameters = parameters;
     }
 
@@ -67,12 +67,12 @@ final class QuorumRecovery {
         new OperationRunner(invocation)
                 .store()
                 .requireFree("context " + invocation.context().name());
-        SurvivorProbeResult seen = new SurvivorProbe(invocation).look();
-        QuorumLossCheck loss = seen.loss();
+        SurvivorProbeResult observed = new SurvivorProbe(invocation).probe();
+        QuorumLossCheck loss = observed.loss();
         loss.require();
         loss.requireLost(consent.lost());
         RecoveryPlanner planner = new RecoveryPlanner(invocation, use, repository);
-        return new QuorumRecovery(invocation, planner, consent, seen, planner.parameters(seen, List.of()));
+        return new QuorumRecovery(invocation, planner, consent, observed, planner.parameters(observed, List.of()));
     }
 
     /** With what only this command knows: why members count as lost. */
@@ -80,24 +80,24 @@ final class QuorumRecovery {
         Plan plan = Plan.of(kind.procedure(parameters, id));
         List<String> remarks = new ArrayList<>(plan.consequences());
         for (String member : parameters.lost()) {
-            String why = seen.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
+            String reason = observed.gone().getOrDefault(member, "it is not in the inventory and is unreachable");
             String named = member + ": ";
-            remarks.add(
-                    member + " is treated as lost: " + (why.startsWith(named) ? why.substring(named.length()) : why));
+            remarks.add(member + " is treated as lost: "
+                    + (reason.startsWith(named) ? reason.substring(named.length()) : reason));
         }
         return new Plan(plan.title(), plan.steps(), remarks);
     }
 
     /** For a dry run: the same, and the command that would carry it out. */
-    Plan offer() {
+    Plan dryRunPlan() {
         Plan plan = plan();
         List<String> remarks = new ArrayList<>(plan.consequences());
-        remarks.add("to do this, run: " + consenting());
+        remarks.add("to do this, run: " + confirmationCommand());
         return new Plan(plan.title(), plan.steps(), remarks);
     }
 
     /** The command to copy, which names everything that is given up. */
-    private String consenting() {
+    private String confirmationCommand() {
         String cluster = parameters.clusterId() == null ? "CLUSTER_ID" : parameters.clusterId();
         String lost = parameters.lost().isEmpty() ? "" : " --lost " + String.join(",", parameters.lost());
         String use = planner.use().map(node -> " --use " + node).orElse("");
@@ -108,64 +108,64 @@ final class QuorumRecovery {
     /** @throws CtlException when not everything that is given up was named; its remedy ends with the cluster's id */
     void requireConsent() {
         String accepted = consent.clusterId();
-        List<String> open = new ArrayList<>(parameters.lost());
-        open.removeAll(consent.lost());
+        List<String> unconfirmed = new ArrayList<>(parameters.lost());
+        unconfirmed.removeAll(consent.lost());
         boolean known = parameters.clusterId() != null; // else no agent answers, and the files will say it
         if (accepted != null && known && !accepted.equals(parameters.clusterId())) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "nothing was done: this is cluster " + parameters.clusterId() + ", not " + accepted,
-                    consenting());
+                    confirmationCommand());
         }
-        if (accepted != null && open.isEmpty()) {
+        if (accepted != null && unconfirmed.isEmpty()) {
             return;
         }
-        invocation.output().asConversation().print(plan().report());
+        invocation.output().toStderr().print(plan().report());
         throw new CtlException(
                 ExitCode.CONFIRMATION_NEEDED,
-                open.isEmpty()
+                unconfirmed.isEmpty()
                         ? "nothing was done: this would discard all data that "
                                 + (parameters.lost().isEmpty()
                                         ? parameters.chosen().node() + " does not have"
                                         : "only " + String.join(", ", parameters.lost()) + " had")
-                        : "nothing was done: you have not confirmed that " + String.join(", ", open)
+                        : "nothing was done: you have not confirmed that " + String.join(", ", unconfirmed)
                                 + " will never return. If the machine can be repaired, no data is lost",
-                consenting());
+                confirmationCommand());
     }
 
     CommandReport run(Confirmation confirmation) throws IOException {
-        if (seen.isExact()) {
-            return carryOut(parameters);
+        if (observed.isExact()) {
+            return execute(parameters);
         }
-        Set<String> stopped = new TreeSet<>(seen.running());
+        Set<String> stopped = new TreeSet<>(observed.running());
         RecoveryParameters exact;
-        try (InterruptHook ignored = InterruptHook.tell(invocation.output(), () -> howToGoOn(stopped))) {
-            exact = readStopped(stopped, confirmation);
+        try (InterruptHook ignored = InterruptHook.withMessage(invocation.output(), () -> resumeHint(stopped))) {
+            exact = replanFromFiles(stopped, confirmation);
         } catch (IOException | RuntimeException e) {
-            startAgain(stopped, e);
+            restart(stopped, e);
             throw e;
         }
         try {
-            return carryOut(exact);
+            return execute(exact);
         } catch (IOException | RuntimeException e) {
-            if (!operations.store().ids().contains(id)) {
-                startAgain(stopped, e); // no journal tells of it: nobody else would
+            if (!operationRunner.store().ids().contains(id)) {
+                restart(stopped, e); // no journal tells of it: nobody else would
             }
             throw e;
         }
     }
 
-    private void startAgain(Set<String> stopped, Exception because) {
-        invocation.say("restarting " + String.join(", ", stopped));
+    private void restart(Set<String> stopped, Exception cause) {
+        invocation.info("restarting " + String.join(", ", stopped));
         try {
             NodeGroup.of(invocation, stopped).start(stopped);
         } catch (RuntimeException e) {
-            because.addSuppressed(e);
+            cause.addSuppressed(e);
             invocation.warn("some nodes failed to start: " + e.getMessage());
         }
     }
 
-    private static String howToGoOn(Set<String> stopped) {
+    private static String resumeHint(Set<String> stopped) {
         return "interrupted: " + String.join(", ", stopped) + " may be stopped; run the same command again, or start"
                 + " each one with raftkvctl node start";
     }
@@ -175,11 +175,11 @@ final class QuorumRecovery {
      *
      * @param stopped is told who else was stopped for it
      */
-    private RecoveryParameters readStopped(Set<String> stopped, Confirmation confirmation) throws IOException {
-        SurvivorProbeResult read = stopAndLook(seen.running());
-        for (int more = 0; !read.isExact(); more++) {
+    private RecoveryParameters replanFromFiles(Set<String> stopped, Confirmation confirmation) throws IOException {
+        SurvivorProbeResult read = stopAndProbe(observed.running());
+        for (int retries = 0; !read.isExact(); retries++) {
             // A machine that was given up came back meanwhile, or something starts agents again that are stopped.
-            if (more == STOPS_MORE_MAX) {
+            if (retries == STOP_RETRIES_MAX) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         String.join(", ", read.running())
@@ -188,7 +188,7 @@ final class QuorumRecovery {
                         "disable the automatic restart, then run the same command again");
             }
             stopped.addAll(read.running());
-            read = stopAndLook(read.running());
+            read = stopAndProbe(read.running());
         }
         read.loss().require();
         QuorumRecovery exact =
@@ -199,26 +199,26 @@ final class QuorumRecovery {
                 && exact.parameters.remarks().equals(parameters.remarks());
         if (!asExpected) {
             invocation.warn("the files differ from what the agents reported; this is the new plan");
-            confirmation.permits(exact.plan());
+            confirmation.confirm(exact.plan());
         }
         return exact.parameters;
     }
 
-    private SurvivorProbeResult stopAndLook(List<String> running) {
+    private SurvivorProbeResult stopAndProbe(List<String> running) {
         try (OperationProgress progress = new OperationProgress(invocation.output())) {
             String stop = "stop " + String.join(", ", running) + " to read their files";
             progress.started(0, stop);
             NodeGroup.of(invocation, running).stop();
             progress.done(0, stop);
-            String look = "verify the survivors' data";
-            progress.started(0, look);
-            SurvivorProbeResult read = survey.look();
-            progress.done(0, look);
+            String verifyLabel = "verify the survivors' data";
+            progress.started(0, verifyLabel);
+            SurvivorProbeResult read = probe.probe();
+            progress.done(0, verifyLabel);
             return read;
         }
     }
 
-    private CommandReport carryOut(RecoveryParameters known) throws IOException {
-        return kind.report(operations.carryOut(kind, kind.procedure(known, id), id));
+    private CommandReport execute(RecoveryParameters known) throws IOException {
+        return kind.report(operationRunner.execute(kind, kind.procedure(known, id), id));
     }
 }

@@ -78,8 +78,8 @@ public final class RecoverCommand extends GroupCommand {
             if (!change.dryRun()) {
                 recovery.requireConsent();
             }
-            Confirmation confirmation = new Confirmation(invocation, change).aloud();
-            if (!confirmation.permits(change.dryRun() ? recovery.offer() : recovery.plan())) {
+            Confirmation confirmation = new Confirmation(invocation, change).showConsequences();
+            if (!confirmation.confirm(change.dryRun() ? recovery.dryRunPlan() : recovery.plan())) {
                 return ExitCode.OK;
             }
             invocation.print(recovery.run(confirmation));

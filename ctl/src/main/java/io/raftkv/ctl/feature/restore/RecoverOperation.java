@@ -46,17 +46,19 @@ public final class RecoverOperation implements OperationKind {
 
     Procedure procedure(RecoveryParameters parameters, String id) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        NodeEntry first =
+        NodeEntry survivor =
                 NodeArgument.entry(invocation.context(), parameters.chosen().node());
-        StoppedMember chosen = new StoppedMember(invocation, first);
+        StoppedMember chosen = new StoppedMember(invocation, survivor);
         List<Step> steps = new ArrayList<>(RecoverySteps.of(parameters, id, nodes, chosen));
         if (!parameters.lost().isEmpty()) {
-            String gone = "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
-            steps.add(new UpdateInventoryStep(gone, invocation, parameters.cluster(), List.of(), parameters.lost()));
+            String stepName =
+                    "take " + String.join(", ", parameters.lost()) + " out of context " + parameters.cluster();
+            steps.add(
+                    new UpdateInventoryStep(stepName, invocation, parameters.cluster(), List.of(), parameters.lost()));
         }
         return Procedure.ofContext(
                 name(),
-                "Recover " + parameters.cluster() + " from " + first.id()
+                "Recover " + parameters.cluster() + " from " + survivor.id()
                         + (parameters.lost().isEmpty() ? "" : ", without " + String.join(", ", parameters.lost())),
                 parameters.cluster(),
                 parameters.clusterId(),
@@ -68,25 +70,25 @@ public final class RecoverOperation implements OperationKind {
     /** From the moment that the chosen member serves: before that, nobody can give a lease. */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        return new LeasePolicy(step -> step > RecoverySteps.SERVE, true, false);
+        return new LeasePolicy(step -> step > RecoverySteps.START_SURVIVOR_STEP, true, false);
     }
 
     /** Until the chosen member is started nothing has changed for anybody else. */
     @Override
-    public boolean isTakenBackAfter(Operation found, int step) {
-        return step < RecoverySteps.SERVE
-                && !found.steps().get(RecoverySteps.SERVE - 1).isBegun();
+    public boolean rollsBackOnFailure(Operation operation, int step) {
+        return step < RecoverySteps.START_SURVIVOR_STEP
+                && !operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).isBegun();
     }
 
     /** They were, to be read, before it began. */
     @Override
-    public boolean hasStopped(Operation now) {
+    public boolean hasStoppedNodes(Operation now) {
         return true;
     }
 
     @Override
-    public void requireWayBack(Operation operation) {
-        if (operation.steps().get(RecoverySteps.SERVE - 1).mayHaveActed()) {
+    public void requireRollbackPossible(Operation operation) {
+        if (operation.steps().get(RecoverySteps.START_SURVIVOR_STEP - 1).mayHaveActed()) {
             RecoveryParameters parameters = operation.parameters(RecoveryParameters.class);
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -99,18 +101,18 @@ public final class RecoverOperation implements OperationKind {
     }
 
     private static List<String> consequences(RecoveryParameters parameters) {
-        SurvivorPosition point = parameters.point();
+        SurvivorPosition survivorPosition = parameters.point();
         String chosen = parameters.chosen().node();
         String lost = String.join(", ", parameters.lost());
         List<String> consequences = new ArrayList<>();
-        consequences.add("KEPT: all data on " + chosen + ", up to " + point.reach()
-                + (point.keyCount() == null ? "" : ", keys: " + point.keyCount()));
-        if (!point.exact()) {
+        consequences.add("KEPT: all data on " + chosen + ", up to " + survivorPosition.reach()
+                + (survivorPosition.keyCount() == null ? "" : ", keys: " + survivorPosition.keyCount()));
+        if (!survivorPosition.exact()) {
             consequences.add("this is an estimate from the running agents; the exact values are read from disk"
                     + " after the agents have stopped");
         }
-        if (point.uncertain() != null) {
-            consequences.add("entries " + point.uncertain() + " to " + point.index()
+        if (survivorPosition.uncertain() != null) {
+            consequences.add("entries " + survivorPosition.uncertain() + " to " + survivorPosition.index()
                     + " may never have been acknowledged to a client; they are kept and become committed");
         }
         consequences.add("LOST: "
@@ -129,7 +131,7 @@ public final class RecoverOperation implements OperationKind {
     public CommandReport report(Operation done) {
         RecoveryParameters parameters = done.parameters(RecoveryParameters.class);
         List<String> aside = parameters.joiners().stream()
-                .map(place -> place.node() + ":" + place.aside())
+                .map(restoreDestination -> restoreDestination.node() + ":" + restoreDestination.aside())
                 .toList();
         RestoredLocks locks = RestoredLocks.find(invocation::client);
         CommandReport report = CommandReport.of(
@@ -155,7 +157,7 @@ public final class RecoverOperation implements OperationKind {
             return report.line("  next: raftkvctl backup create");
         }
         int voters = parameters.nodes().size();
-        int tolerated = new Quorum(voters).tolerates();
+        int tolerated = new Quorum(voters).faultTolerance();
         return report.line("  the old data of " + String.join(", ", parameters.lost())
                         + " is fenced: a node that returns with it rejects client requests (SUPERSEDED); to rejoin the"
                         + " node, move its data directory aside and start it (see the quorum-loss runbook)")

@@ -28,37 +28,37 @@ import java.util.stream.Collectors;
  * @param use the member to go on from, where the operator chose one
  */
 record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOption repository) {
-    /** @param ran those that ran until they were stopped to be read */
-    RecoveryParameters parameters(SurvivorProbeResult seen, List<String> ran) throws IOException {
-        SurvivorSelection choice = SurvivorSelection.among(seen.survivors(), use);
+    /** @param previouslyRunning those that ran until they were stopped to be read */
+    RecoveryParameters parameters(SurvivorProbeResult observed, List<String> previouslyRunning) throws IOException {
+        SurvivorSelection choice = SurvivorSelection.select(observed.survivors(), use);
         Survivor chosen = choice.chosen();
         List<String> remarks = new ArrayList<>(choice.remarks());
-        backupAhead(chosen).ifPresent(remarks::add);
+        newerBackupHint(chosen).ifPresent(remarks::add);
         List<RestoreDestination> places = new ArrayList<>();
-        places.add(place(chosen.node(), false, seen, ran));
-        for (String joiner : joiners(seen, chosen)) {
-            places.add(place(joiner, true, seen, ran));
+        places.add(place(chosen.node(), false, observed, previouslyRunning));
+        for (String joiner : joiners(observed, chosen)) {
+            places.add(place(joiner, true, observed, previouslyRunning));
         }
         SurvivorLogExtent extent = chosen.extent();
-        SurvivorPosition point = new SurvivorPosition(
-                seen.isExact(),
+        SurvivorPosition survivorPosition = new SurvivorPosition(
+                observed.isExact(),
                 extent.index(),
-                chosen.reach(),
+                chosen.describePosition(),
                 extent.keyCount(),
                 extent.committed() < extent.index() ? extent.committed() + 1 : null);
         return new RecoveryParameters(
                 invocation.context().name(),
-                clusterId(seen),
+                clusterId(observed),
                 chosen.epoch(),
-                point,
+                survivorPosition,
                 places,
-                seen.loss().missing(),
+                observed.loss().missing(),
                 remarks);
     }
 
     /** @return {@code null} while no survivor tells it */
-    private static String clusterId(SurvivorProbeResult seen) {
-        return seen.survivors().stream()
+    private static String clusterId(SurvivorProbeResult observed) {
+        return observed.survivors().stream()
                 .map(Survivor::clusterId)
                 .filter(id -> id != null)
                 .findFirst()
@@ -69,26 +69,27 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
         return invocation.context().node(node).orElseThrow();
     }
 
-    private RestoreDestination place(String node, boolean joins, SurvivorProbeResult seen, List<String> ran)
+    private RestoreDestination place(
+            String node, boolean joins, SurvivorProbeResult observed, List<String> previouslyRunning)
             throws IOException {
-        ManagedNode there = invocation.cluster().node(entry(node));
-        Optional<Path> aside = joins ? there.files().asideFor(there.dataDirectory()) : Optional.empty();
+        ManagedNode member = invocation.cluster().node(entry(node));
+        Optional<Path> aside = joins ? member.files().setAsidePath(member.dataDirectory()) : Optional.empty();
         return new RestoreDestination(
                 node,
-                there.dataDirectory().toString(),
+                member.dataDirectory().toString(),
                 aside.map(Path::toString).orElse(null),
-                ran.contains(node) || seen.running().contains(node));
+                previouslyRunning.contains(node) || observed.running().contains(node));
     }
 
-    private List<String> joiners(SurvivorProbeResult seen, Survivor chosen) {
-        List<NodeJoinSettings> joiners = seen.survivors().stream()
+    private List<String> joiners(SurvivorProbeResult observed, Survivor chosen) {
+        List<NodeJoinSettings> joiners = observed.survivors().stream()
                 .map(Survivor::node)
                 .filter(node -> !node.equals(chosen.node()))
                 .map(node -> NodeStartupConfig.of(
                                 invocation.client(), invocation.hosts(), invocation.output(), entry(node))
                         .joiner())
                 .toList();
-        Set<String> lost = seen.loss().missing().stream()
+        Set<String> lost = observed.loss().missing().stream()
                 .flatMap(node -> invocation.context().node(node).stream())
                 .map(NodeStartupConfig::url)
                 .collect(Collectors.toSet());
@@ -96,7 +97,7 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
     }
 
     /** A backup that holds more than any survivor is the better thing to go on from. */
-    private Optional<String> backupAhead(Survivor chosen) throws IOException {
+    private Optional<String> newerBackupHint(Survivor chosen) throws IOException {
         Repository opened;
         try {
             opened = repository.open(invocation);
@@ -111,13 +112,13 @@ record RecoveryPlanner(Invocation invocation, Optional<String> use, RepositoryOp
                     ? Optional.empty()
                     : Optional.of("UNKNOWN: whether a backup has newer data, because " + ErrorMessages.of(e));
         }
-        List<CatalogEntry> present = opened.present();
+        List<CatalogEntry> present = opened.availableEntries();
         BackupChains chains = BackupChains.of(present);
-        Optional<CatalogEntry> furthest = present.stream()
+        Optional<CatalogEntry> newest = present.stream()
                 .filter(entry -> entry.clusterId().equals(chosen.clusterId()))
                 .filter(entry -> chains.chain(entry.id()).isPresent())
                 .max(Comparator.comparingLong(CatalogEntry::epoch).thenComparing(CatalogEntry::last));
-        return furthest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))
+        return newest.filter(entry -> chosen.isBehind(entry.epoch(), entry.last()))
                 .map(entry -> "ALTERNATIVE: backup " + entry.id() + " has newer data: index "
                         + entry.last().index()
                         + " of term " + entry.last().term() + ", " + Instant.ofEpochMilli(entry.lastStampMillis())

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class RecoverySteps {
     /** Number of the step that starts the chosen member: once it has begun, no rollback is possible. */
-    public static final int SERVE = 3;
+    public static final int START_SURVIVOR_STEP = 3;
 
     private RecoverySteps() {}
 
@@ -32,8 +32,8 @@ final class RecoverySteps {
      * @param chosen the member that the cluster continues from
      */
     static List<Step> of(RecoveryParameters parameters, String operation, NodeGroup nodes, StoppedMember chosen) {
-        ManagedNode first = nodes.founder();
-        List<String> ran = parameters.places().stream()
+        ManagedNode first = nodes.bootstrapNode();
+        List<String> previouslyRunning = parameters.places().stream()
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
                 .toList();
@@ -43,18 +43,24 @@ final class RecoverySteps {
                 parameters.epoch(),
                 first,
                 chosen,
-                nodes.cluster().patience());
-        List<DataLocation> places =
-                parameters.places().stream().map(place -> place.in(operation)).toList();
+                nodes.cluster().timeouts());
+        List<DataLocation> places = parameters.places().stream()
+                .map(restoreDestination -> restoreDestination.forOperation(operation))
+                .toList();
         NewEpochStarter epoch = new NewEpochStarter(nodes, places);
         List<Step> steps = new ArrayList<>();
         steps.add(new StopAllNodesStep(
-                "stop " + String.join(", ", parameters.nodes()), nodes, ran, true, open::isProven, () -> {}));
+                "stop " + String.join(", ", parameters.nodes()),
+                nodes,
+                previouslyRunning,
+                true,
+                open::isComplete,
+                () -> {}));
         steps.add(open);
-        steps.add(serve(
+        steps.add(startStep(
                 "start " + first.id() + ": it serves alone; from here on there is no way back",
                 epoch,
-                NewEpochStarter.FOUNDER));
+                NewEpochStarter.BOOTSTRAP_INDEX));
         for (int i = 1; i < places.size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
             steps.add(new IrreversibleStep(
@@ -62,15 +68,15 @@ final class RecoverySteps {
                             joiner.id() + ": set its data aside", nodes.cluster(), joiner, places.get(i), false),
                     "its old data is in "
                             + places.get(i).aside().map(Object::toString).orElse("no known directory")));
-            steps.add(serve("start " + joiner.id() + ": it joins as new and receives the data", epoch, i));
+            steps.add(startStep("start " + joiner.id() + ": it joins as new and receives the data", epoch, i));
         }
         if (places.size() > 1) {
-            steps.add(RestoreSteps.strong(nodes.cluster(), parameters.nodes()));
+            steps.add(RestoreSteps.awaitVotersStep(nodes.cluster(), parameters.nodes()));
         }
         return steps;
     }
 
-    private static Step serve(String name, NewEpochStarter epoch, int node) {
+    private static Step startStep(String name, NewEpochStarter epoch, int node) {
         return new IrreversibleStep(
                 new StartInNewEpochStep(name, epoch, node),
                 epoch.nodes().all().get(node).id() + " is in the new epoch, and may hold data written since");
@@ -86,8 +92,8 @@ final class RecoverySteps {
             implements Step {
         /** From the files of a stopped node, else from its agent, which may just be starting. */
         @Override
-        public boolean isProven() {
-            long epoch = patience.answer(
+        public boolean isComplete() {
+            long epoch = patience.poll(
                     patience.start(),
                     () -> node.service().status().isDown()
                             ? Optional.of(member.epoch())
@@ -102,7 +108,7 @@ final class RecoverySteps {
         }
 
         @Override
-        public void act(ProgressListener listener) {
+        public void execute(ProgressListener listener) {
             member.recover(clusterId);
         }
 
@@ -113,7 +119,7 @@ final class RecoverySteps {
         @Override
         public UndoResult undo(ProgressListener listener) {
             if (member.epoch() > epochBefore) {
-                member.takeBack();
+                member.rollBack();
             }
             return UndoResult.UNDONE;
         }

@@ -45,64 +45,66 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
     }
 
     /** As its agents tell it, or its files where they are on this machine, and as the context names it. */
-    static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus now, RestorePreview subject) {
+    static ReplacedCluster of(Invocation invocation, NodeGroup nodes, ClusterStatus status, RestorePreview subject) {
         Map<String, Path> local = invocation.context().nodes().stream()
                 .filter(node -> node.isLocal() && nodes.ids().contains(node.id()))
                 .collect(Collectors.toMap(NodeEntry::id, NodeEntry::dataDirectory));
         RestorePointSummary point = subject.point();
-        Optional<ReplacedState> there = ReplacedState.ofCluster(now, local, point.index(), Instant.now());
-        List<String> notes = new ArrayList<>(there.map(state -> state.lostBy(subject))
+        Optional<ReplacedState> existing = ReplacedState.ofCluster(status, local, point.index(), Instant.now());
+        List<String> notes = new ArrayList<>(existing.map(state -> state.describeLoss(subject))
                 .orElse(List.of("LOST: everything written after that point. The amount is unknown, because no"
                         + " node responds and no log is readable from this machine")));
-        if (mayHaveLocks(invocation, now)) {
+        if (mayHaveLocks(invocation, status)) {
             notes.add("a lock acquired after that point may be granted to a second holder before the first"
                     + " holder notices; keys with a TTL are restored with the TTL that remained"
                     + " at that point");
         }
-        Optional<String> other = there.flatMap(state -> other(state, point));
+        Optional<String> other = existing.flatMap(state -> other(state, point));
         if (other.isEmpty()) {
             other = invocation.pinnedCluster().filter(id -> !id.equals(point.clusterId()));
             other.ifPresent(id -> notes.add("the backup is from ANOTHER CLUSTER, " + point.clusterId()
                     + "; according to the context, the target cluster is " + id));
         }
-        return withOther(notes, other);
+        return withConfirmationNote(notes, other);
     }
 
-    private static boolean mayHaveLocks(Invocation invocation, ClusterStatus now) {
+    private static boolean mayHaveLocks(Invocation invocation, ClusterStatus status) {
         try {
-            return now.nodes().stream()
+            return status.nodes().stream()
                     .filter(NodeStatus::isUp)
                     .findFirst()
                     .map(node -> invocation.client().at(node.http()).version())
-                    .filter(LegacyHealthParser::hasUsedTimes)
+                    .filter(LegacyHealthParser::hasUsedTtl)
                     .isPresent();
-        } catch (CtlException goneMeanwhile) {
+        } catch (CtlException unreachable) {
             return false; // a remark must not prevent the restore
         }
     }
 
     /** One data directory: what is in it, whatever else of its cluster lives. */
-    static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus now, RestorePreview subject) {
+    static ReplacedCluster ofDirectory(RestoreParameters parameters, ClusterStatus status, RestorePreview subject) {
         Path directory = Path.of(parameters.places().get(0).data());
-        Optional<ReplacedState> stored = ReplacedState.stored(
+        Optional<ReplacedState> stored = ReplacedState.fromDirectory(
                 "the existing log", directory, subject.point().index());
         if (stored.isPresent()) {
-            return withOther(stored.get().lostBy(subject), other(stored.get(), subject.point()));
+            return withConfirmationNote(stored.get().describeLoss(subject), other(stored.get(), subject.point()));
         }
         // Nothing is replaced here; but an agent that founds a cluster on this data ends the cluster that it comes
         // from.
-        List<String> notes = ReplacedState.answering(now, Instant.now())
+        List<String> notes = ReplacedState.fromAgents(status, Instant.now())
                 .filter(state -> parameters.newCluster().isEmpty() && !state.isOfAnotherCluster(subject.point()))
-                .map(state -> state.lostBy(subject))
+                .map(state -> state.describeLoss(subject))
                 .orElse(List.of());
         return new ReplacedCluster(notes, Optional.empty());
     }
 
-    private static Optional<String> other(ReplacedState there, RestorePointSummary point) {
-        return there.holdsKeys() && there.isOfAnotherCluster(point) ? Optional.of(there.clusterId()) : Optional.empty();
+    private static Optional<String> other(ReplacedState existing, RestorePointSummary point) {
+        return existing.holdsKeys() && existing.isOfAnotherCluster(point)
+                ? Optional.of(existing.clusterId())
+                : Optional.empty();
     }
 
-    private static ReplacedCluster withOther(List<String> notes, Optional<String> other) {
+    private static ReplacedCluster withConfirmationNote(List<String> notes, Optional<String> other) {
         List<String> all = new ArrayList<>(notes);
         other.ifPresent(id -> all.add("replacing a different cluster requires more than --yes: add --confirm " + id));
         return new ReplacedCluster(all, other);
@@ -125,32 +127,33 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
          * @param after the entry that the restore ends with
          * @return empty when no node answers and no data can be read here
          */
-        static Optional<ReplacedState> ofCluster(ClusterStatus now, Map<String, Path> local, long after, Instant at) {
-            Optional<ReplacedState> answering = answering(now, at);
-            if (answering.isPresent()) {
-                return answering.map(state -> state.counted(local, after));
+        static Optional<ReplacedState> ofCluster(
+                ClusterStatus status, Map<String, Path> local, long after, Instant at) {
+            Optional<ReplacedState> fromAgents = fromAgents(status, at);
+            if (fromAgents.isPresent()) {
+                return fromAgents.map(state -> state.withOperationCount(local, after));
             }
             return local.entrySet().stream()
-                    .flatMap(node -> stored("the log of " + node.getKey(), node.getValue(), after).stream())
+                    .flatMap(node -> fromDirectory("the log of " + node.getKey(), node.getValue(), after).stream())
                     .max(Comparator.comparing(ReplacedState::epoch).thenComparing(ReplacedState::lastIndex));
         }
 
         /** What agents tell; they count no operations. */
-        static Optional<ReplacedState> answering(ClusterStatus now, Instant at) {
-            OptionalLong applied = now.nodes().stream()
+        static Optional<ReplacedState> fromAgents(ClusterStatus status, Instant at) {
+            OptionalLong applied = status.nodes().stream()
                     .map(NodeStatus::appliedIndex)
                     .filter(Objects::nonNull)
                     .mapToLong(Long::longValue)
                     .max();
-            if (now.clusterId() == null || applied.isEmpty()) {
+            if (status.clusterId() == null || applied.isEmpty()) {
                 return Optional.empty();
             }
-            boolean empty = now.nodes().stream()
+            boolean empty = status.nodes().stream()
                     .filter(NodeStatus::isUp)
                     .allMatch(node -> node.keyCount() != null && node.keyCount() == 0);
             return Optional.of(new ReplacedState(
-                    now.clusterId(),
-                    now.epoch(),
+                    status.clusterId(),
+                    status.epoch(),
                     applied.getAsLong(),
                     OptionalLong.empty(),
                     !empty,
@@ -158,7 +161,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         }
 
         /** @return empty where nothing is, or nothing that this user can read */
-        static Optional<ReplacedState> stored(String whose, Path directory, long after) {
+        static Optional<ReplacedState> fromDirectory(String source, Path directory, long after) {
             return read(directory, after, Long.MAX_VALUE)
                     .map(log -> new ReplacedState(
                             log.clusterId(),
@@ -166,7 +169,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                             log.lastIndex(),
                             log.operations(),
                             log.holdsKeys(),
-                            whose
+                            source
                                     + (log.isWhole() ? " ends with entry " : " is corrupt after entry ")
                                     + log.lastIndex()
                                     + (log.lastStampMillis() == 0
@@ -185,15 +188,15 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         }
 
         /** A running agent's log can be read up to what it has applied. */
-        private ReplacedState counted(Map<String, Path> local, long after) {
-            OptionalLong counted = local.values().stream()
+        private ReplacedState withOperationCount(Map<String, Path> local, long after) {
+            OptionalLong withOperationCount = local.values().stream()
                     .flatMap(directory -> read(directory, after, lastIndex).stream())
                     .filter(log -> log.clusterId().equals(clusterId) && log.lastIndex() == lastIndex)
                     .map(StoredLog::operations)
                     .filter(OptionalLong::isPresent)
                     .findFirst()
                     .orElse(OptionalLong.empty());
-            return new ReplacedState(clusterId, epoch, lastIndex, counted, holdsKeys, words);
+            return new ReplacedState(clusterId, epoch, lastIndex, withOperationCount, holdsKeys, words);
         }
 
         boolean isOfAnotherCluster(RestorePointSummary point) {
@@ -201,7 +204,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
         }
 
         /** For the operator, before it is done. */
-        List<String> lostBy(RestorePreview subject) {
+        List<String> describeLoss(RestorePreview subject) {
             RestorePointSummary point = subject.point();
             if (isOfAnotherCluster(point)) {
                 return List.of(
@@ -265,7 +268,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                 return Optional.empty();
             }
             boolean holdsKeys = count.all > 0
-                    || count.isUnclear
+                    || count.undecodable
                     || snapshot.filter(manifest -> manifest.keyCount() > 0).isPresent();
             // A log that was cut at a snapshot has no entry of its own yet.
             if (segments.isEmpty()
@@ -282,7 +285,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                         holdsKeys));
             }
             SegmentInfo last = segments.get(segments.size() - 1);
-            boolean countsAll = log.verdict().usable() && log.firstIndex() <= after + 1 && !count.isUnclear;
+            boolean countsAll = log.verdict().usable() && log.firstIndex() <= after + 1 && !count.undecodable;
             return Optional.of(new StoredLog(
                     last.clusterId().toString(),
                     last.epoch(),
@@ -297,7 +300,7 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
             private final long after;
             private long all;
             private long later;
-            private boolean isUnclear;
+            private boolean undecodable;
 
             OperationCounter(long after) {
                 this.after = after;
@@ -313,8 +316,8 @@ record ReplacedCluster(List<String> notes, Optional<String> other) {
                         all += operations;
                         later += entry.index() > after ? operations : 0;
                     }
-                } catch (CommandFormatException ofALaterVersion) {
-                    isUnclear = true;
+                } catch (CommandFormatException unsupportedFormat) {
+                    undecodable = true;
                 }
             }
 

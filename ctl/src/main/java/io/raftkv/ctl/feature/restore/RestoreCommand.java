@@ -88,13 +88,13 @@ public final class RestoreCommand extends GroupCommand {
 
         /** Replacing another cluster's data takes more than a yes: the cluster's id, which nobody types by habit. */
         private boolean isPermitted(Invocation invocation, PreparedRestore restore) throws IOException {
-            Confirmation confirmation = new Confirmation(invocation, change).aloud();
+            Confirmation confirmation = new Confirmation(invocation, change).showConsequences();
             Optional<String> other = restore.otherCluster();
             if (other.isEmpty()) {
-                return confirmation.permits(restore.plan());
+                return confirmation.confirm(restore.plan());
             }
-            boolean asked = change.confirm().isEmpty() && invocation.canAsk();
-            if (!change.dryRun() && !asked && !change.confirm().equals(other)) {
+            boolean interactive = change.confirm().isEmpty() && invocation.canPrompt();
+            if (!change.dryRun() && !interactive && !change.confirm().equals(other)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the backup is from another cluster, and would replace this one, " + other.get()
@@ -102,7 +102,7 @@ public final class RestoreCommand extends GroupCommand {
                         "raftkvctl restore plan shows both clusters; to replace this cluster anyway: --confirm "
                                 + other.get());
             }
-            return confirmation.permits(restore.plan(), other.get());
+            return confirmation.confirm(restore.plan(), other.get());
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param ran whether the node ran before
  */
 record RestoreDestination(String node, String data, String aside, boolean ran) {
-    public DataLocation in(String operation) {
+    public DataLocation forOperation(String operation) {
         return new DataLocation(Path.of(data), Optional.ofNullable(aside).map(Path::of), operation);
     }
 }

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             "raftkvctl restore keys config/app --backup b-20261217T020001Z --overwrite"
         })
 final class RestoreKeysCommand extends CtlCommand {
-    private static final int NAMED_MAX = 20;
+    private static final int LISTED_KEYS_MAX = 20;
 
     @Parameters(arity = "0..*", paramLabel = "KEY", description = "Keys to restore.")
     private List<String> keys = List.of();
@@ -118,31 +118,36 @@ final class RestoreKeysCommand extends CtlCommand {
         }
         prefixes.forEach(prefix -> KeyPrefix.warnIfPattern(invocation, prefix));
         keys.forEach(key -> KeyPrefix.warnIfPrefix(invocation, key));
-        point.in(backups);
+        point.withBackups(backups);
         Path directory = workDirectory.choose(invocation);
-        Optional<String> living = Optional.ofNullable(invocation.survey().take().clusterId());
-        try (PointInTimeView then = PointInTimeView.open(invocation, selection(invocation, living), directory)) {
-            KeyRestoreDiff changes =
-                    KeyRestoreDiff.compare(then.client(), invocation.client(), prefixes, keys, then.file("changes"));
-            TtlSupportCheck timed =
-                    new TtlSupportCheck(invocation::client, invocation.output(), changes.anyTimed(this::isWanted));
-            Plan plan = plan(invocation.context().name(), living, then.point(), changes, timed);
+        Optional<String> liveClusterId =
+                Optional.ofNullable(invocation.survey().collect().clusterId());
+        try (PointInTimeView restored =
+                PointInTimeView.open(invocation, selection(invocation, liveClusterId), directory)) {
+            KeyRestoreDiff changes = KeyRestoreDiff.compare(
+                    restored.client(), invocation.client(), prefixes, keys, restored.createFile("changes"));
+            TtlSupportCheck timed = new TtlSupportCheck(
+                    invocation::client, invocation.output(), changes.anyKeyWithTtl(this::isSelected));
+            Plan plan = plan(invocation.context().name(), liveClusterId, restored.point(), changes, timed);
             if (count(changes) == 0) {
                 invocation.print(
-                        report(invocation, then.point(), changes, new KeyRestoreResult(0, KeyListPreview.NONE)));
+                        report(invocation, restored.point(), changes, new KeyRestoreResult(0, KeyListPreview.NONE)));
                 return changes.absent().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
             }
-            if (!new Confirmation(invocation, change).aloud().permits(plan)) {
+            if (!new Confirmation(invocation, change).showConsequences().confirm(plan)) {
                 return ExitCode.OK;
             }
-            timed.begin();
-            KeyRestoreResult written = changes.write(invocation.client(), this::isWanted, then::requireUninterrupted);
-            invocation.print(report(invocation, then.point(), changes, written));
-            return written.leftAlone().count() == 0 && changes.absent().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+            timed.requireSupport();
+            KeyRestoreResult keyRestoreResult =
+                    changes.write(invocation.client(), this::isSelected, restored::requireUninterrupted);
+            invocation.print(report(invocation, restored.point(), changes, keyRestoreResult));
+            return keyRestoreResult.leftAlone().count() == 0 && changes.absent().isEmpty()
+                    ? ExitCode.OK
+                    : ExitCode.PARTIAL;
         }
     }
 
-    private boolean isWanted(KeyDiffKind kind) {
+    private boolean isSelected(KeyDiffKind kind) {
         return switch (kind) {
             case DELETED -> true;
             case CHANGED -> overwrite;
@@ -153,22 +158,25 @@ final class RestoreKeysCommand extends CtlCommand {
     private long count(KeyRestoreDiff changes) {
         long count = 0;
         for (KeyDiffKind kind : KeyDiffKind.values()) {
-            count += isWanted(kind) ? changes.found(kind).count() : 0;
+            count += isSelected(kind) ? changes.changed(kind).count() : 0;
         }
         return count;
     }
 
     /** What was written since the last backup lies in the log of the nodes, until it is backed up. */
-    private RestoreSelection selection(Invocation invocation, Optional<String> living) throws IOException {
+    private RestoreSelection selection(Invocation invocation, Optional<String> liveClusterId) throws IOException {
         try {
-            return RestoreSelection.of(invocation, point, living);
-        } catch (PointNotCoveredException beyond) {
-            if (beyond.after().isPresent() || beyond.before().isEmpty() || living.isEmpty() || isInFuture()) {
-                throw beyond;
+            return RestoreSelection.of(invocation, point, liveClusterId);
+        } catch (PointNotCoveredException notCovered) {
+            if (notCovered.after().isPresent()
+                    || notCovered.before().isEmpty()
+                    || liveClusterId.isEmpty()
+                    || isInFuture()) {
+                throw notCovered;
             }
-            invocation.say("No backup covers that point yet; backing up the newer log entries first");
-            RecentBackupOptions.continueChain(invocation, point.repository().location(invocation));
-            return afterwards(invocation, living);
+            invocation.info("No backup covers that point yet; backing up the newer log entries first");
+            RecentBackupOptions.createIncremental(invocation, point.repository().location(invocation));
+            return selectionAfterBackup(invocation, liveClusterId);
         }
     }
 
@@ -180,115 +188,122 @@ final class RestoreKeysCommand extends CtlCommand {
     }
 
     /** If nothing was written since the time that is meant, the state of now is that of then. */
-    private RestoreSelection afterwards(Invocation invocation, Optional<String> living) throws IOException {
+    private RestoreSelection selectionAfterBackup(Invocation invocation, Optional<String> liveClusterId)
+            throws IOException {
         try {
-            return RestoreSelection.of(invocation, point, living);
+            return RestoreSelection.of(invocation, point, liveClusterId);
         } catch (PointNotCoveredException e) {
             if (e.after().isPresent() || point.target().orElseThrow() instanceof RestoreTarget.AtIndex) {
                 throw e;
             }
-            return RestoreSelection.of(invocation, point.latest(), living);
+            return RestoreSelection.of(invocation, point.latest(), liveClusterId);
         }
     }
 
     private Plan plan(
-            String cluster, Optional<String> living, RestorePoint then, KeyRestoreDiff changes, TtlSupportCheck timed) {
+            String cluster,
+            Optional<String> liveClusterId,
+            RestorePoint restored,
+            KeyRestoreDiff changes,
+            TtlSupportCheck timed) {
         List<String> steps = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
-            KeyListPreview found = changes.found(kind);
-            if (isWanted(kind) && found.count() > 0) {
-                steps.add((kind == KeyDiffKind.CREATED ? "delete " : "restore ") + words(kind, found));
+            KeyListPreview preview = changes.changed(kind);
+            if (isSelected(kind) && preview.count() > 0) {
+                steps.add((kind == KeyDiffKind.CREATED ? "delete " : "restore ") + describe(kind, preview));
             }
         }
-        List<String> remarks = leftAsTheyAre(changes);
+        List<String> remarks = skippedLines(changes);
         remarks.addAll(absent(changes));
-        if (changes.anyTimed(this::isWanted).isPresent()) {
+        if (changes.anyKeyWithTtl(this::isSelected).isPresent()) {
             remarks.add("keys with a TTL are restored with the TTL that remained at that point");
         }
         remarks.addAll(timed.consequences());
-        String origin = then.clusterId().toString();
-        if (living.filter(origin::equals).isEmpty()) {
+        String origin = restored.clusterId().toString();
+        if (liveClusterId.filter(origin::equals).isEmpty()) {
             remarks.add("the backup is from ANOTHER CLUSTER, " + origin);
         }
-        return new Plan("Restore keys in " + cluster + " as they were at " + words(then), steps, remarks);
+        return new Plan("Restore keys in " + cluster + " as they were at " + describe(restored), steps, remarks);
     }
 
-    private List<String> leftAsTheyAre(KeyRestoreDiff changes) {
-        List<String> left = new ArrayList<>();
+    private List<String> skippedLines(KeyRestoreDiff changes) {
+        List<String> lines = new ArrayList<>();
         for (KeyDiffKind kind : KeyDiffKind.values()) {
-            KeyListPreview found = changes.found(kind);
-            if (!isWanted(kind) && found.count() > 0) {
+            KeyListPreview preview = changes.changed(kind);
+            if (!isSelected(kind) && preview.count() > 0) {
                 String option = kind == KeyDiffKind.CREATED ? "--delete-new" : "--overwrite";
-                left.add("skipped without " + option + ": " + words(kind, found));
+                lines.add("skipped without " + option + ": " + describe(kind, preview));
             }
         }
-        KeyListPreview bound = changes.ofSessions();
-        if (bound.count() > 0) {
-            left.add(bound.count()
-                    + (bound.count() == 1 ? " session key is" : " session keys are")
-                    + " skipped: " + names(bound));
+        KeyListPreview sessionKeys = changes.sessionKeys();
+        if (sessionKeys.count() > 0) {
+            lines.add(sessionKeys.count()
+                    + (sessionKeys.count() == 1 ? " session key is" : " session keys are")
+                    + " skipped: " + names(sessionKeys));
         }
-        return left;
+        return lines;
     }
 
     private static List<String> absent(KeyRestoreDiff changes) {
         List<AbsentKey> absent = changes.absent();
         List<String> lines = new ArrayList<>(absent.stream()
-                .limit(NAMED_MAX)
-                .map(each -> "key not found in the backup or the cluster: " + each.words())
+                .limit(LISTED_KEYS_MAX)
+                .map(each -> "key not found in the backup or the cluster: " + each.describe())
                 .toList());
-        if (absent.size() > NAMED_MAX) {
-            lines.add("and " + (absent.size() - NAMED_MAX) + " more keys not found");
+        if (absent.size() > LISTED_KEYS_MAX) {
+            lines.add("and " + (absent.size() - LISTED_KEYS_MAX) + " more keys not found");
         }
         return lines;
     }
 
     /** For example {@code 2 deleted keys: app/a, app/b}. */
-    private static String words(KeyDiffKind kind, KeyListPreview found) {
-        String what = kind == KeyDiffKind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
-        return found.count() + " " + what + (found.count() == 1 ? " key: " : " keys: ") + names(found);
+    private static String describe(KeyDiffKind kind, KeyListPreview preview) {
+        String adjective = kind == KeyDiffKind.CREATED ? "new" : kind.name().toLowerCase(Locale.ROOT);
+        return preview.count() + " " + adjective + (preview.count() == 1 ? " key: " : " keys: ") + names(preview);
     }
 
-    private static String names(KeyListPreview found) {
-        List<String> shown =
-                found.shown().subList(0, Math.min(NAMED_MAX, found.shown().size()));
-        long more = found.count() - shown.size();
+    private static String names(KeyListPreview preview) {
+        List<String> shown = preview.shown()
+                .subList(0, Math.min(LISTED_KEYS_MAX, preview.shown().size()));
+        long more = preview.count() - shown.size();
         return String.join(", ", shown) + (more > 0 ? " and " + more + " more" : "");
     }
 
-    private static String words(RestorePoint then) {
-        return "index " + then.last().index() + ", " + Instant.ofEpochMilli(then.stampMillis());
+    private static String describe(RestorePoint restored) {
+        return "index " + restored.last().index() + ", " + Instant.ofEpochMilli(restored.stampMillis());
     }
 
     private CommandReport report(
-            Invocation invocation, RestorePoint then, KeyRestoreDiff changes, KeyRestoreResult written) {
+            Invocation invocation, RestorePoint restored, KeyRestoreDiff changes, KeyRestoreResult keyRestoreResult) {
         String cluster = invocation.context().name();
         CommandReport report = CommandReport.of(
                 "KeysRestored",
                 new KeysRestored(
                         cluster,
-                        then.last().index(),
-                        Instant.ofEpochMilli(then.stampMillis()).toString(),
-                        written.count(),
-                        changes.found(KeyDiffKind.DELETED),
-                        changes.found(KeyDiffKind.CHANGED),
-                        changes.found(KeyDiffKind.CREATED),
-                        written.leftAlone(),
-                        changes.ofSessions(),
+                        restored.last().index(),
+                        Instant.ofEpochMilli(restored.stampMillis()).toString(),
+                        keyRestoreResult.count(),
+                        changes.changed(KeyDiffKind.DELETED),
+                        changes.changed(KeyDiffKind.CHANGED),
+                        changes.changed(KeyDiffKind.CREATED),
+                        keyRestoreResult.leftAlone(),
+                        changes.sessionKeys(),
                         changes.absent()));
-        String moment = "as they were at " + words(then);
-        if (written.count() == 0) {
+        String moment = "as they were at " + describe(restored);
+        if (keyRestoreResult.count() == 0) {
             report.line("nothing was written: "
                     + (changes.absent().isEmpty()
                             ? cluster + " already has all restorable keys, " + moment
                             : "check the key names"));
         } else {
-            report.line(written.count() + (written.count() == 1 ? " key restored, " : " keys restored, ") + moment);
+            report.line(keyRestoreResult.count()
+                    + (keyRestoreResult.count() == 1 ? " key restored, " : " keys restored, ")
+                    + moment);
         }
-        leftAsTheyAre(changes).forEach(line -> report.line("  " + line));
+        skippedLines(changes).forEach(line -> report.line("  " + line));
         absent(changes).forEach(line -> report.line("  " + line));
-        if (written.leftAlone().count() > 0) {
-            report.line("  skipped because of a concurrent change: " + names(written.leftAlone()));
+        if (keyRestoreResult.leftAlone().count() > 0) {
+            report.line("  skipped because of a concurrent change: " + names(keyRestoreResult.leftAlone()));
         }
         return report;
     }

@@ -48,7 +48,7 @@ public final class RestoreOperation implements OperationKind {
 
     @Override
     public Procedure rebuild(Operation operation) throws IOException {
-        invocation.speakToAnyCluster();
+        invocation.allowAnyCluster();
         RestoreParameters parameters = operation.parameters(RestoreParameters.class);
         return procedure(parameters, operation.id(), Optional.empty(), List.of());
     }
@@ -68,20 +68,21 @@ public final class RestoreOperation implements OperationKind {
     Procedure procedure(RestoreParameters parameters, String id, Optional<RestorePoint> verified, List<String> notes)
             throws IOException {
         // Read when it is needed: an operation can be taken back, or gone on with after the unpacking, without the key.
-        Unpacker unpacker = (same, directory, listener) ->
-                unpacker(parameters, verified, key(keyFile(parameters))).unpack(fetched(same), directory, listener);
-        RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, prover(parameters));
-        boolean whole = parameters.cluster() != null;
-        List<Step> steps = whole ? ofCluster(restore, parameters) : restore.ofDirectory();
+        Unpacker unpacker = (current, directory, listener) -> unpacker(parameters, verified, key(keyFile(parameters)))
+                .unpack(withLocalArchives(current), directory, listener);
+        RestoreSteps restore = new RestoreSteps(parameters, id, unpacker, verifier(parameters));
+        boolean wholeCluster = parameters.cluster() != null;
+        List<Step> steps = wholeCluster ? ofCluster(restore, parameters) : restore.ofDirectory();
         List<String> consequences = new ArrayList<>(consequences(parameters, notes));
-        if (whole && invocation.hasToken()) {
+        if (wholeCluster && invocation.hasToken()) {
             consequences.add(TokenCarryOver.CONSEQUENCE);
         }
-        String what = whole ? parameters.cluster() : parameters.places().get(0).data();
+        String target =
+                wholeCluster ? parameters.cluster() : parameters.places().get(0).data();
         return new Procedure(
                 name(),
-                "Restore " + what + " from " + archives(parameters),
-                whole ? "context " + what : "data directory " + what,
+                "Restore " + target + " from " + archives(parameters),
+                wholeCluster ? "context " + target : "data directory " + target,
                 Optional.of(parameters.point().clusterId()),
                 Json.mapper().valueToTree(parameters),
                 steps,
@@ -90,11 +91,11 @@ public final class RestoreOperation implements OperationKind {
 
     private List<Step> ofCluster(RestoreSteps restore, RestoreParameters parameters) {
         NodeGroup nodes = NodeGroup.of(invocation, parameters.places());
-        return restore.ofCluster(nodes, new TokenCarryOver(invocation, nodes)::leaveIn);
+        return restore.ofCluster(nodes, new TokenCarryOver(invocation, nodes)::writeTo);
     }
 
     /** Copies of remote archives go with the process that fetched them, so whoever resumes fetches them again. */
-    private RestoreParameters fetched(RestoreParameters parameters) throws IOException {
+    private RestoreParameters withLocalArchives(RestoreParameters parameters) throws IOException {
         if (parameters.repository() == null || parameters.archives().stream().allMatch(Files::exists)) {
             return parameters;
         }
@@ -103,12 +104,12 @@ public final class RestoreOperation implements OperationKind {
         for (Path archive : parameters.archives()) {
             copies.add(repository.file(repository.require(archive.getFileName().toString())));
         }
-        return parameters.in(copies);
+        return parameters.withArchives(copies);
     }
 
     private static String archives(RestoreParameters parameters) {
         int before = parameters.continued().size();
-        return parameters.shownArchive()
+        return parameters.displayLocation()
                 + (before == 0
                         ? ""
                         : " and the " + (before == 1 ? "one" : before + " backups") + " that it depends on");
@@ -129,12 +130,12 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /** Every host of a node has the agent's program; a machine where only a directory is restored need not. */
-    private Optional<OfflineAgentRunner> prover(RestoreParameters parameters) {
+    private Optional<OfflineAgentRunner> verifier(RestoreParameters parameters) {
         Optional<NodeEntry> host = unpackingHost(parameters);
         if (host.isPresent()) {
             return host.map(node -> invocation.hosts().offlineAgent(node));
         }
-        if (whyUnproven(parameters).isPresent()) {
+        if (unverifiableReason(parameters).isPresent()) {
             return Optional.empty();
         }
         String program = AgentBinaryLocator.find(invocation.environment()).toString();
@@ -142,15 +143,15 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /** Why the restored keys cannot be compared with what the archive says; empty if they are compared. */
-    Optional<String> whyUnproven(RestoreParameters parameters) {
+    Optional<String> unverifiableReason(RestoreParameters parameters) {
         if (unpackingHost(parameters).isPresent()) {
             return Optional.empty();
         }
         try {
             AgentBinaryLocator.find(invocation.environment());
             return Optional.empty();
-        } catch (CtlException noProgram) {
-            return Optional.of(noProgram.getMessage());
+        } catch (CtlException notFound) {
+            return Optional.of(notFound.getMessage());
         }
     }
 
@@ -160,45 +161,49 @@ public final class RestoreOperation implements OperationKind {
      */
     @Override
     public LeasePolicy lease(JsonNode parameters) {
-        RestoreParameters known = Procedure.readParameters(parameters, RestoreParameters.class);
-        if (known.cluster() == null) {
+        RestoreParameters restoreParameters = Procedure.readParameters(parameters, RestoreParameters.class);
+        if (restoreParameters.cluster() == null) {
             return LeasePolicy.NONE;
         }
-        return new LeasePolicy(step -> step <= RestoreSteps.STOP || step > known.foundingStep(), true, false);
+        return new LeasePolicy(
+                step -> step <= RestoreSteps.STOP || step > restoreParameters.bootstrapStep(), true, false);
     }
 
     /** Until the founder serves, nobody can have written anything: putting the old data back loses nothing. */
     @Override
-    public boolean isTakenBackAfter(Operation found, int step) {
-        RestoreParameters known = found.parameters(RestoreParameters.class);
-        return known.cluster() == null
-                || step <= known.foundingStep() && !inPlace(known, found).isBegun();
+    public boolean rollsBackOnFailure(Operation operation, int step) {
+        RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
+        return restoreParameters.cluster() == null
+                || step <= restoreParameters.bootstrapStep()
+                        && !installStep(restoreParameters, operation).isBegun();
     }
 
     @Override
-    public boolean hasStopped(Operation now) {
-        RestoreParameters known = now.parameters(RestoreParameters.class);
-        return known.cluster() != null && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
+    public boolean hasStoppedNodes(Operation now) {
+        RestoreParameters restoreParameters = now.parameters(RestoreParameters.class);
+        return restoreParameters.cluster() != null
+                && now.steps().get(RestoreSteps.STOP - 1).mayHaveActed();
     }
 
     /** Once the archive is in its place, a machine that boots founds the cluster by itself. */
-    private static StepState inPlace(RestoreParameters known, Operation operation) {
-        return operation.steps().get(known.foundingStep() - 2);
+    private static StepState installStep(RestoreParameters restoreParameters, Operation operation) {
+        return operation.steps().get(restoreParameters.bootstrapStep() - 2);
     }
 
     @Override
-    public List<String> lossOfAbort(Operation operation) {
-        RestoreParameters known = operation.parameters(RestoreParameters.class);
-        if (known.cluster() == null || !inPlace(known, operation).isBegun()) {
+    public List<String> rollbackLosses(Operation operation) {
+        RestoreParameters restoreParameters = operation.parameters(RestoreParameters.class);
+        if (restoreParameters.cluster() == null
+                || !installStep(restoreParameters, operation).isBegun()) {
             return List.of();
         }
-        String since = inPlace(known, operation)
+        String since = installStep(restoreParameters, operation)
                 .beganMillis()
                 .map(millis -> " since " + Instant.ofEpochMilli(millis))
                 .orElse("");
         return List.of("NO LONGER VISIBLE: everything that clients have written" + since + "; that data is kept in "
-                + known.places().get(0).in(operation.id()).aborted() + " on "
-                + known.nodes().get(0));
+                + restoreParameters.places().get(0).forOperation(operation.id()).aborted() + " on "
+                + restoreParameters.nodes().get(0));
     }
 
     private List<String> consequences(RestoreParameters parameters, List<String> notes) {
@@ -208,7 +213,7 @@ public final class RestoreOperation implements OperationKind {
         consequences.addAll(notes);
         if (parameters.cluster() != null) {
             consequences.add("DOWNTIME: the cluster is unavailable from step " + RestoreSteps.STOP + " until step "
-                    + parameters.foundingStep() + " is done");
+                    + parameters.bootstrapStep() + " is done");
         }
         consequences.add("nothing is deleted: the current data is set aside, with everything written after that point");
         consequences.addAll(point.warnings());
@@ -223,7 +228,7 @@ public final class RestoreOperation implements OperationKind {
                     + " it needs raft.bootstrap: true");
         }
         if (parameters.cluster() != null) {
-            leftOut(parameters).ifPresent(consequences::add);
+            excludedNodesNote(parameters).ifPresent(consequences::add);
             consequences.add("while the cluster is up, it rejects other operations until the restore has finished");
         }
         return consequences;
@@ -239,7 +244,7 @@ public final class RestoreOperation implements OperationKind {
     }
 
     /** Those of the inventory that this restore does not touch. */
-    private Optional<String> leftOut(RestoreParameters parameters) {
+    private Optional<String> excludedNodesNote(RestoreParameters parameters) {
         List<String> others = invocation.context().nodes().stream()
                 .map(NodeEntry::id)
                 .filter(id -> !parameters.nodes().contains(id))
@@ -252,12 +257,12 @@ public final class RestoreOperation implements OperationKind {
     }
 
     @Override
-    public void tidy(Operation ended) throws IOException {
+    public void cleanUp(Operation ended) throws IOException {
         RestoreParameters parameters = ended.parameters(RestoreParameters.class);
         NodeFiles files = parameters.cluster() == null
-                ? NodeFiles.HERE
-                : NodeGroup.of(invocation, parameters.places()).founder().files();
-        files.data(parameters.places().get(0).in(ended.id())).move(DataMove.TIDY);
+                ? NodeFiles.LOCAL
+                : NodeGroup.of(invocation, parameters.places()).bootstrapNode().files();
+        files.data(parameters.places().get(0).forOperation(ended.id())).move(DataMove.TIDY);
     }
 
     @Override
@@ -265,11 +270,14 @@ public final class RestoreOperation implements OperationKind {
         RestoreParameters parameters = done.parameters(RestoreParameters.class);
         RestorePointSummary point = parameters.point();
         List<String> restored = parameters.places().stream()
-                .map(place -> place.node() == null ? place.data() : place.node())
+                .map(restoreDestination ->
+                        restoreDestination.node() == null ? restoreDestination.data() : restoreDestination.node())
                 .toList();
         List<String> aside = parameters.places().stream()
-                .filter(place -> place.aside() != null)
-                .map(place -> place.node() == null ? place.aside() : place.node() + ":" + place.aside())
+                .filter(restoreDestination -> restoreDestination.aside() != null)
+                .map(restoreDestination -> restoreDestination.node() == null
+                        ? restoreDestination.aside()
+                        : restoreDestination.node() + ":" + restoreDestination.aside())
                 .toList();
         RestoredLocks locks =
                 parameters.cluster() == null ? RestoredLocks.NONE : RestoredLocks.find(invocation::client);

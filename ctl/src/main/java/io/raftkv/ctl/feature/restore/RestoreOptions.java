@@ -39,7 +39,7 @@ final class RestoreOptions {
     private RestoreNodeOptions nodes;
 
     RestorePointOptions point() {
-        return point.in(what);
+        return point.withBackups(what);
     }
 
     RestoreNodeOptions nodes() {

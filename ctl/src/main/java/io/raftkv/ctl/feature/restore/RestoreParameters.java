@@ -48,7 +48,7 @@ record RestoreParameters(
     }
 
     /** The same archives, in other files. */
-    RestoreParameters in(List<Path> files) {
+    RestoreParameters withArchives(List<Path> files) {
         List<String> paths = files.stream().map(Path::toString).toList();
         int last = paths.size() - 1;
         return new RestoreParameters(
@@ -64,7 +64,7 @@ record RestoreParameters(
     }
 
     /** For people: where the last archive is. */
-    String shownArchive() {
+    String displayLocation() {
         return repository == null
                 ? archive
                 : repository + "/" + Path.of(archive).getFileName();
@@ -80,9 +80,11 @@ record RestoreParameters(
     }
 
     /** Number of the step after which a cluster serves again. */
-    public int foundingStep() {
-        long setAside =
-                places.stream().skip(1).filter(place -> place.aside() != null).count();
+    public int bootstrapStep() {
+        long setAside = places.stream()
+                .skip(1)
+                .filter(restoreDestination -> restoreDestination.aside() != null)
+                .count();
         return RestoreSteps.STOP + 1 + (int) setAside + 1;
     }
 
@@ -92,14 +94,14 @@ record RestoreParameters(
     }
 
     /** @throws CtlException when these are other archives than those that the restore began with */
-    RestorePoint require(RestorePoint found) {
-        if (!RestorePointSummary.of(found).equals(point)) {
+    RestorePoint requireSamePoint(RestorePoint actual) {
+        if (!RestorePointSummary.of(actual).equals(point)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     archive + " is not the archive that this restore started with: the original contained index "
                             + point.index() + ", " + point.stamp(),
                     "put the original archive back at that path, then try again");
         }
-        return found;
+        return actual;
     }
 }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
 /** Up to which instant something is restored, and where its backups are. */
 final class RestorePointOptions {
     /** An age, such as {@code 2h ago}, is counted from here, however long it takes until it is used. */
-    private final Instant begun = Instant.now();
+    private final Instant startedAt = Instant.now();
 
-    private List<String> what = List.of();
+    private List<String> sources = List.of();
 
     @Option(names = "--to-index", paramLabel = "N", description = "Restore up to this log entry.")
     private Long toIndex;
@@ -48,8 +48,8 @@ final class RestorePointOptions {
     private KeyFileOption keyFile;
 
     /** @param backups as they were named: an id, latest, or files; none for any of the repository */
-    RestorePointOptions in(List<String> backups) {
-        what = List.copyOf(backups);
+    RestorePointOptions withBackups(List<String> backups) {
+        sources = List.copyOf(backups);
         return this;
     }
 
@@ -62,7 +62,7 @@ final class RestorePointOptions {
             return Optional.of(OptionValues.parse(() -> new RestoreTarget.AtIndex(toIndex)));
         }
         if (toTime != null) {
-            Instant time = OptionValues.parse(() -> HumanTime.parse(toTime, begun, ZoneId.systemDefault()));
+            Instant time = OptionValues.parse(() -> HumanTime.parse(toTime, startedAt, ZoneId.systemDefault()));
             return Optional.of(new RestoreTarget.AtTime(time));
         }
         return latest ? Optional.of(RestoreTarget.LATEST) : Optional.empty();
@@ -71,7 +71,7 @@ final class RestorePointOptions {
     /** The same, up to the end of what is there. */
     RestorePointOptions latest() {
         RestorePointOptions last = new RestorePointOptions();
-        last.what = what;
+        last.sources = sources;
         last.latest = true;
         last.repository = repository;
         last.keyFile = keyFile;
@@ -82,31 +82,31 @@ final class RestorePointOptions {
     List<Path> files() {
         return isInRepository()
                 ? List.of()
-                : what.stream()
+                : sources.stream()
                         .map(file -> TildeExpander.of(file).toAbsolutePath().normalize())
                         .toList();
     }
 
     private boolean isInRepository() {
-        return what.isEmpty()
+        return sources.isEmpty()
                 || repository.isGiven()
-                || what.stream().anyMatch(each -> each.equals(Repository.LATEST) || BackupId.isMeantBy(each));
+                || sources.stream().anyMatch(each -> each.equals(Repository.LATEST) || BackupId.isReference(each));
     }
 
     /** The backup of a repository that was named; empty for any. */
     Optional<String> id() {
-        if (what.size() > 1) {
+        if (sources.size() > 1) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "specify only one ID: the earlier backups that it depends on are found automatically",
                     "or specify the paths of several archives");
         }
-        return what.stream().filter(each -> !each.equals(Repository.LATEST)).findFirst();
+        return sources.stream().filter(each -> !each.equals(Repository.LATEST)).findFirst();
     }
 
     /** Whether it was said what to restore at all. */
-    boolean namesNothing() {
-        return what.isEmpty() && toIndex == null && toTime == null && !latest;
+    boolean isUnspecified() {
+        return sources.isEmpty() && toIndex == null && toTime == null && !latest;
     }
 
     RepositoryOption repository() {

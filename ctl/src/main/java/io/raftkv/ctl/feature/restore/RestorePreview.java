@@ -27,14 +27,14 @@ record RestorePreview(
         long contentBytes,
         Optional<RestorePoint> verified) {
 
-    static RestorePreview of(RestorePoint found) {
-        List<VerifiedBackup> archives = found.archives();
+    static RestorePreview of(RestorePoint restorePoint) {
+        List<VerifiedBackup> archives = restorePoint.archives();
         return new RestorePreview(
                 archives.stream().map(VerifiedBackup::archive).toList(),
-                RestorePointSummary.of(found),
+                RestorePointSummary.of(restorePoint),
                 archives.get(archives.size() - 1).epoch(),
-                found.sizeBytes(),
-                Optional.of(found));
+                restorePoint.sizeBytes(),
+                Optional.of(restorePoint));
     }
 
     /**
@@ -43,11 +43,11 @@ record RestorePreview(
      *
      * @return empty also if the key does not open them, which reading them explains
      */
-    static Optional<RestorePreview> catalogued(RestoreSelection selection, Optional<BackupKey> key) {
+    static Optional<RestorePreview> fromCatalog(RestoreSelection selection, Optional<BackupKey> key) {
         Optional<String> keyId = key.map(BackupKey::id);
         return selection
                 .chain()
-                .filter(chain -> selection.isRemote() && chain.isWholly(selection.target()))
+                .filter(chain -> selection.isRemote() && chain.hasKnownEndState(selection.target()))
                 .filter(chain -> chain.archives().stream()
                         .allMatch(entry -> entry.keyId() == null
                                 || keyId.filter(entry.keyId()::equals).isPresent()))
@@ -62,18 +62,19 @@ record RestorePreview(
     }
 
     /** By the manifest of the archive alone, where that is enough: the end of one archive of ours is wanted. */
-    static Optional<RestorePreview> told(RestoreSelection selection, Optional<BackupKey> key) throws IOException {
+    static Optional<RestorePreview> fromManifest(RestoreSelection selection, Optional<BackupKey> key)
+            throws IOException {
         if (selection.archives().size() != 1) {
             return Optional.empty();
         }
         Path archive = selection.archives().get(0).toAbsolutePath().normalize();
         return new BackupVerifier(new LocalDisk(), key)
                 .manifestOf(archive)
-                .filter(manifest -> manifest.isWholly(selection.target()))
-                .flatMap(manifest -> manifest.stateAtLast().map(state -> told(archive, manifest, state)));
+                .filter(manifest -> manifest.coversExactly(selection.target()))
+                .flatMap(manifest -> manifest.stateAtLast().map(state -> fromManifest(archive, manifest, state)));
     }
 
-    private static RestorePreview told(Path archive, BackupManifest manifest, ArchivedState state) {
+    private static RestorePreview fromManifest(Path archive, BackupManifest manifest, ArchivedState state) {
         return new RestorePreview(
                 List.of(archive),
                 RestorePointSummary.of(manifest, state),

@@ -42,10 +42,10 @@ record RestoreSelection(
         Optional<BackupChain> chain,
         List<String> notes) {
 
-    /** @param living id of the cluster that is to be replaced, where it answers: its backups are preferred */
-    static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> living)
+    /** @param liveClusterId id of the cluster that is to be replaced, where it answers: its backups are preferred */
+    static RestoreSelection of(Invocation invocation, RestorePointOptions options, Optional<String> liveClusterId)
             throws IOException {
-        if (options.namesNothing()) {
+        if (options.isUnspecified()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "no backup or restore point was specified",
@@ -54,7 +54,7 @@ record RestoreSelection(
         Optional<RestoreTarget> target = options.target();
         List<Path> files = options.files();
         if (!files.isEmpty()) {
-            requireThere(files);
+            requireExisting(files);
             Optional<Path> configured = RepositoryOption.keyFileFor(invocation, files.get(0));
             options.keyFile().requireEncrypted(configured, files);
             return new RestoreSelection(
@@ -63,18 +63,18 @@ record RestoreSelection(
                     options.keyFile().file(invocation, configured),
                     Optional.empty(),
                     Optional.empty(),
-                    asked(target));
+                    requestedTimeNote(target));
         }
         NamedRepository location = options.repository().location(invocation);
         Repository repository = RepositoryOption.open(invocation, location);
-        List<String> notes = new ArrayList<>(asked(target));
-        BackupChain chain = chain(repository, options.id(), target, living, invocation.pinnedCluster(), notes);
-        chain.doubt().ifPresent(notes::add);
+        List<String> notes = new ArrayList<>(requestedTimeNote(target));
+        BackupChain chain = chain(repository, options.id(), target, liveClusterId, invocation.pinnedCluster(), notes);
+        chain.verificationWarning().ifPresent(notes::add);
         List<Path> archives = new ArrayList<>();
         for (CatalogEntry entry : chain.archives()) {
-            archives.add(repository.place(entry));
+            archives.add(repository.localPath(entry));
             if (repository.directory().isEmpty()) {
-                options.keyFile().requireNeeded(location, entry);
+                options.keyFile().requireEncryptedEntry(location, entry);
             }
         }
         options.keyFile().requireEncrypted(location.keyFile(), archives);
@@ -103,7 +103,7 @@ record RestoreSelection(
         return repository.filter(each -> each.directory().isEmpty()).isPresent();
     }
 
-    private static void requireThere(List<Path> files) {
+    private static void requireExisting(List<Path> files) {
         for (Path file : files) {
             if (!Files.exists(file)) {
                 throw new CtlException(
@@ -115,7 +115,7 @@ record RestoreSelection(
     }
 
     /** A time is said back in UTC: it may have been meant in another zone. */
-    private static List<String> asked(Optional<RestoreTarget> target) {
+    private static List<String> requestedTimeNote(Optional<RestoreTarget> target) {
         return target.filter(RestoreTarget.AtTime.class::isInstance)
                 .map(time -> List.of("the requested time is " + time))
                 .orElse(List.of());
@@ -125,37 +125,37 @@ record RestoreSelection(
             Repository repository,
             Optional<String> id,
             Optional<RestoreTarget> target,
-            Optional<String> living,
-            Optional<String> pinned,
+            Optional<String> liveClusterId,
+            Optional<String> pinnedClusterId,
             List<String> notes)
             throws IOException {
-        List<CatalogEntry> there = repository.present();
+        List<CatalogEntry> available = repository.availableEntries();
         if (id.isPresent()) {
-            return chainOf(repository, repository.require(id.get()), BackupChains.of(there), target);
+            return chainOf(repository, repository.require(id.get()), BackupChains.of(available), target);
         }
-        List<CatalogEntry> among = among(repository, there, living, pinned);
-        BackupChains chains = BackupChains.of(among);
+        List<CatalogEntry> candidates = candidates(repository, available, liveClusterId, pinnedClusterId);
+        BackupChains chains = BackupChains.of(candidates);
         if (target.isPresent()) {
-            ChainSelection choice = choose(chains, there, target.get(), repository.location());
-            choice.others().forEach(other -> notes.add(alternative(other)));
-            return choice.chain();
+            ChainSelection chainSelection = choose(chains, available, target.get(), repository.location());
+            chainSelection.others().forEach(other -> notes.add(alternative(other)));
+            return chainSelection.chain();
         }
-        BackupChain newest = chains.newestSound()
+        BackupChain newest = chains.newestUsable()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.NOT_FOUND,
                         repository.location() + " has no backup that can be restored",
                         "raftkvctl repo check --repo " + repository.location()));
-        among.stream()
+        candidates.stream()
                 .filter(entry -> entry.backupId().compareTo(newest.end().backupId()) > 0)
-                .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + because(chains, entry)));
+                .forEach(entry -> notes.add(entry.id() + " is newer, but is not used: " + skipReason(chains, entry)));
         return newest;
     }
 
-    private static String because(BackupChains chains, CatalogEntry passedOver) {
-        return chains.chain(passedOver.id())
-                .flatMap(chain -> chain.end().doubt())
-                .map(doubt -> doubt + "; to use it anyway, specify its ID")
-                .or(() -> chains.flaw(passedOver.id()))
+    private static String skipReason(BackupChains chains, CatalogEntry skipped) {
+        return chains.chain(skipped.id())
+                .flatMap(chain -> chain.end().checkFailure())
+                .map(failure -> failure + "; to use it anyway, specify its ID")
+                .or(() -> chains.problem(skipped.id()))
                 .orElse("it cannot be restored");
     }
 
@@ -164,26 +164,29 @@ record RestoreSelection(
      * any, unless the context names another one. A cluster that was founded a moment ago in the place of a lost one may
      * have backups by now, with nothing in them: they are not meant where others hold keys.
      */
-    private static List<CatalogEntry> among(
-            Repository repository, List<CatalogEntry> there, Optional<String> living, Optional<String> pinned) {
-        Optional<String> known = pinned.or(() -> living);
-        List<CatalogEntry> own = there.stream()
+    private static List<CatalogEntry> candidates(
+            Repository repository,
+            List<CatalogEntry> available,
+            Optional<String> liveClusterId,
+            Optional<String> pinnedClusterId) {
+        Optional<String> known = pinnedClusterId.or(() -> liveClusterId);
+        List<CatalogEntry> own = available.stream()
                 .filter(entry -> known.filter(entry.clusterId()::equals).isPresent())
                 .toList();
         boolean empty = own.stream().allMatch(entry -> entry.keyCount() == 0);
-        if (!own.isEmpty() && (!empty || there.stream().allMatch(entry -> entry.keyCount() == 0))) {
+        if (!own.isEmpty() && (!empty || available.stream().allMatch(entry -> entry.keyCount() == 0))) {
             return own;
         }
         Map<String, String> newest = new TreeMap<>();
-        there.forEach(each -> newest.computeIfAbsent(
+        available.forEach(each -> newest.computeIfAbsent(
                 each.clusterId(),
-                cluster -> CatalogEntry.newest(there.stream()
+                cluster -> CatalogEntry.newest(available.stream()
                                 .filter(entry -> entry.clusterId().equals(cluster))
                                 .toList())
                         .orElseThrow()
                         .id()));
-        if (newest.isEmpty() || newest.size() == 1 && pinned.isEmpty()) {
-            return there;
+        if (newest.isEmpty() || newest.size() == 1 && pinnedClusterId.isEmpty()) {
+            return available;
         }
         throw new CtlException(
                 ExitCode.USAGE,
@@ -198,14 +201,17 @@ record RestoreSelection(
 
     /** Where this cluster has backups, another one's never take their place unless they are named. */
     private static ChainSelection choose(
-            BackupChains own, List<CatalogEntry> there, RestoreTarget target, String where) {
+            BackupChains own, List<CatalogEntry> available, RestoreTarget target, String location) {
         try {
-            return own.choose(target, where);
+            return own.choose(target, location);
         } catch (PointNotCoveredException e) {
             CatalogEntry other;
             try {
-                other = BackupChains.of(there).choose(target, where).chain().end();
-            } catch (PointNotCoveredException nowhere) {
+                other = BackupChains.of(available)
+                        .choose(target, location)
+                        .chain()
+                        .end();
+            } catch (PointNotCoveredException notCovered) {
                 throw e;
             }
             throw new CtlException(
@@ -227,7 +233,7 @@ record RestoreSelection(
                 .orElseThrow(() -> new CtlException(
                         ExitCode.DAMAGED,
                         named.id() + " cannot be restored: "
-                                + chains.flaw(named.id()).orElse("its archive is missing, or its size has changed"),
+                                + chains.problem(named.id()).orElse("its archive is missing, or its size has changed"),
                         "to restore the newest usable backup: raftkvctl restore plan latest --repo "
                                 + repository.location()));
     }

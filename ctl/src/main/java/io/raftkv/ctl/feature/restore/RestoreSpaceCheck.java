@@ -14,15 +14,15 @@ final class RestoreSpaceCheck {
     private RestoreSpaceCheck() {}
 
     /** @throws CtlException {@link ExitCode#NO_ROOM} when there is too little */
-    static void require(String node, FileView files, Path place, long contentBytes) throws IOException {
-        long usable = files.usableBytes(place);
+    static void require(String node, FileView files, Path directory, long contentBytes) throws IOException {
+        long usable = files.usableBytes(directory);
         long needed = contentBytes + OVERHEAD_BYTES;
         if (usable < needed) {
             throw new CtlException(
                     ExitCode.NO_ROOM,
-                    node + ": " + HumanSize.of(usable) + " are free on the data directory's file system, but "
-                            + HumanSize.of(needed) + " are needed, because the old data is kept",
-                    "check with df -h " + place + " on that node; move older *.backup.* directories away");
+                    node + ": " + HumanSize.format(usable) + " are free on the data directory's file system, but "
+                            + HumanSize.format(needed) + " are needed, because the old data is kept",
+                    "check with df -h " + directory + " on that node; move older *.backup.* directories away");
         }
     }
 }

@@ -42,7 +42,7 @@ record RestoreSteps(
 
     /** Of one data directory on this machine, whose agent an operator has stopped and will start. */
     public List<Step> ofDirectory() {
-        MovableDataDirectory data = NodeFiles.HERE.data(place(0));
+        MovableDataDirectory data = NodeFiles.LOCAL.data(place(0));
         Precondition unused = () -> data.move(DataMove.REQUIRE_UNUSED);
         String swap = place(0).aside()
                 .map(aside -> "set " + place(0).data() + " aside as "
@@ -59,17 +59,23 @@ record RestoreSteps(
         Cluster cluster = nodes.cluster();
         List<RestoreDestination> places = parameters.places();
         List<String> all = parameters.nodes();
-        String founder = all.get(0);
+        String bootstrapNode = all.get(0);
         List<String> ran = places.stream()
                 .filter(RestoreDestination::ran)
                 .map(RestoreDestination::node)
                 .toList();
         NewEpochStarter epoch = new NewEpochStarter(
-                nodes, places.stream().map(place -> place.in(operation)).toList());
-        MovableDataDirectory founding = epoch.data(NewEpochStarter.FOUNDER);
+                nodes,
+                places.stream()
+                        .map(restoreDestination -> restoreDestination.forOperation(operation))
+                        .toList());
+        MovableDataDirectory bootstrapData = epoch.data(NewEpochStarter.BOOTSTRAP_INDEX);
         List<Step> steps = new ArrayList<>();
         steps.add(new UnpackStep(
-                founder + ": unpack the archive beside its data", this, founding, () -> requireRoomAtJoiners(nodes)));
+                bootstrapNode + ": unpack the archive beside its data",
+                this,
+                bootstrapData,
+                () -> requireSpaceOnJoiners(nodes)));
         steps.add(new StopAllNodesStep(
                 "stop " + String.join(", ", all),
                 nodes,
@@ -90,33 +96,33 @@ record RestoreSteps(
         }
         String aside = place(0).aside().isPresent() ? ": set its data aside, put the archive" : ": put the archive";
         steps.add(new SwapDataStep(
-                founder + aside + " in its place",
-                founding,
+                bootstrapNode + aside + " in its place",
+                bootstrapData,
                 () -> {},
-                () -> nodes.founder().service().stop(cluster.patience().stop())));
-        String founds = "start " + founder + ": it founds a new epoch from the archive";
-        steps.add(new StartInNewEpochStep(founds, epoch, NewEpochStarter.FOUNDER));
+                () -> nodes.bootstrapNode().service().stop(cluster.timeouts().stop())));
+        String startStepName = "start " + bootstrapNode + ": it founds a new epoch from the archive";
+        steps.add(new StartInNewEpochStep(startStepName, epoch, NewEpochStarter.BOOTSTRAP_INDEX));
         for (int i = 1; i < places.size(); i++) {
             steps.add(new StartInNewEpochStep("start " + all.get(i) + ": it joins and receives the data", epoch, i));
         }
         if (places.size() > 1) {
-            steps.add(strong(cluster, all));
+            steps.add(awaitVotersStep(cluster, all));
         }
         return steps;
     }
 
     /** A restore or a recovery is over when the cluster is as strong as before. */
-    static Step strong(Cluster cluster, List<String> ids) {
+    static Step awaitVotersStep(Cluster cluster, List<String> ids) {
         return new AwaitVotersStep(
                 "wait until all " + ids.size() + " nodes have a vote and have caught up", cluster, ids);
     }
 
     /** Each of them receives all data; one that could not would be noticed when the cluster is down already. */
-    private void requireRoomAtJoiners(NodeGroup nodes) throws IOException {
+    private void requireSpaceOnJoiners(NodeGroup nodes) throws IOException {
         for (int i = 1; i < parameters.places().size(); i++) {
             ManagedNode joiner = nodes.all().get(i);
             RestoreSpaceCheck.require(
-                    joiner.id(), joiner.files().view(), place(i).surroundings(), parameters.contentBytes());
+                    joiner.id(), joiner.files().view(), place(i).workDirectory(), parameters.contentBytes());
         }
     }
 
@@ -126,7 +132,7 @@ record RestoreSteps(
                 return false;
             }
         }
-        return epoch.data(NewEpochStarter.FOUNDER).isInPlace();
+        return epoch.data(NewEpochStarter.BOOTSTRAP_INDEX).isInstalled();
     }
 
     /** Of the archives that this restore began with; every byte is verified. */
@@ -135,15 +141,15 @@ record RestoreSteps(
             unpacker.unpack(parameters, directory, listener);
             return;
         }
-        try (RestoredStateVerifier proof = new RestoredStateVerifier(prover.get(), parameters.point(), directory)) {
+        try (RestoredStateVerifier verifier = new RestoredStateVerifier(prover.get(), parameters.point(), directory)) {
             unpacker.unpack(parameters, directory, listener);
             listener.note("hashing every key");
-            proof.require();
+            verifier.verify();
         }
     }
 
     private DataLocation place(int index) {
-        return parameters.places().get(index).in(operation);
+        return parameters.places().get(index).forOperation(operation);
     }
 
     /** Fails where something does not hold that must, before it is worth beginning. */
@@ -154,7 +160,7 @@ record RestoreSteps(
     record UnpackStep(String name, RestoreSteps restore, MovableDataDirectory data, Precondition requirement)
             implements Step {
         @Override
-        public boolean isProven() throws IOException {
+        public boolean isComplete() throws IOException {
             return data.isUnpacked();
         }
 
@@ -164,10 +170,10 @@ record RestoreSteps(
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             data.move(DataMove.BEGIN_UNPACKING);
             try {
-                restore.unpack(data.place().unpacking(), listener);
+                restore.unpack(data.location().unpacking(), listener);
                 data.move(DataMove.END_UNPACKING);
             } catch (IOException | RuntimeException e) {
                 data.move(DataMove.DISCARD);
@@ -190,8 +196,8 @@ record RestoreSteps(
     record SwapDataStep(String name, MovableDataDirectory data, Precondition requirement, Runnable stop)
             implements Step {
         @Override
-        public boolean isProven() throws IOException {
-            return data.isInPlace();
+        public boolean isComplete() throws IOException {
+            return data.isInstalled();
         }
 
         @Override
@@ -200,7 +206,7 @@ record RestoreSteps(
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             stop.run();
             data.move(DataMove.PUT_IN_PLACE);
         }
@@ -237,10 +243,10 @@ record RestoreSteps(
         }
 
         /** @throws CtlException {@link ExitCode#DAMAGED} when it is another state */
-        void require() throws IOException {
-            JsonNode found = Json.mapper().readTree(hash.go());
-            String stateHash = found.path("state_hash").asText();
-            long keys = found.path("key_count").asLong(-1);
+        void verify() throws IOException {
+            JsonNode result = Json.mapper().readTree(hash.execute());
+            String stateHash = result.path("state_hash").asText();
+            long keys = result.path("key_count").asLong(-1);
             if (!stateHash.equals(point.stateHash()) || keys != point.keyCount()) {
                 throw new CtlException(
                         ExitCode.DAMAGED,

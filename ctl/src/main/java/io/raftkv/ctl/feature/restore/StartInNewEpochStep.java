@@ -15,19 +15,19 @@ import java.io.IOException;
  */
 record StartInNewEpochStep(String name, NewEpochStarter epoch, int node) implements Step {
     @Override
-    public boolean isProven() {
+    public boolean isComplete() {
         ManagedNode started = epoch.node(node);
         return !started.service().status().isDown() && started.isReady();
     }
 
     @Override
-    public void act(ProgressListener listener) throws IOException {
+    public void execute(ProgressListener listener) throws IOException {
         epoch.start(node, listener);
     }
 
     @Override
     public UndoResult undo(ProgressListener listener) throws IOException {
-        epoch.node(node).service().stop(epoch.patience().stop());
+        epoch.node(node).service().stop(epoch.timeouts().stop());
         return NodeSteps.undone(epoch.data(node).move(DataMove.KEEP));
     }
 }

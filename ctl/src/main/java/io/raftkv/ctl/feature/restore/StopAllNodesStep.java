@@ -24,21 +24,21 @@ record StopAllNodesStep(
         implements Step {
     @FunctionalInterface
     interface CompletionCheck {
-        boolean ask() throws IOException;
+        boolean isComplete() throws IOException;
     }
 
     @Override
-    public boolean isProven() throws IOException {
-        return over.ask() || nodes.areDown();
+    public boolean isComplete() throws IOException {
+        return over.isComplete() || nodes.areDown();
     }
 
     @Override
-    public boolean isBegunEarly() {
+    public boolean hasPriorEffect() {
         return early && !ran.isEmpty();
     }
 
     @Override
-    public void act(ProgressListener listener) {
+    public void execute(ProgressListener listener) {
         before.run();
         nodes.stop();
     }

@@ -35,11 +35,11 @@ final class StoppedMember {
      * @throws CtlException {@link ExitCode#LOCKED} while an agent uses it
      */
     public Optional<Survivor> read() {
-        Optional<JsonNode> found = inspect();
-        if (found.isEmpty()) {
+        Optional<JsonNode> inspection = inspect();
+        if (inspection.isEmpty()) {
             return Optional.empty();
         }
-        JsonNode report = found.get();
+        JsonNode report = inspection.get();
         String start = report.path("start").asText("ok");
         String fenced = report.path("fenced").asText("");
         if (!start.equals("ok")) {
@@ -52,8 +52,8 @@ final class StoppedMember {
         return Optional.of(
                 switch (check.exitCode()) {
                     case OK -> survivor(report, SurvivorHealth.WHOLE, null);
-                    case UNHEALTHY -> survivor(report, SurvivorHealth.DEGRADED, worst(check.json(), "WARNING"));
-                    default -> survivor(report, SurvivorHealth.UNUSABLE, worst(check.json(), "DAMAGE"));
+                    case UNHEALTHY -> survivor(report, SurvivorHealth.DEGRADED, firstFinding(check.json(), "WARNING"));
+                    default -> survivor(report, SurvivorHealth.UNUSABLE, firstFinding(check.json(), "DAMAGE"));
                 });
     }
 
@@ -66,9 +66,9 @@ final class StoppedMember {
     private Optional<JsonNode> inspect() {
         try {
             JsonNode report = run("inspect").json();
-            boolean stranger =
+            boolean notMember =
                     !report.hasNonNull("epoch") && report.path("start").asText().equals("ok");
-            return stranger ? Optional.empty() : Optional.of(report);
+            return notMember ? Optional.empty() : Optional.of(report);
         } catch (CtlException e) {
             // A host without the agent's program says nothing of its data.
             if (e.exitCode() == ExitCode.NOT_FOUND && !(e instanceof HostException)) {
@@ -121,7 +121,7 @@ final class StoppedMember {
                 keys.isNumber() ? Long.valueOf(keys.asLong()) : null);
     }
 
-    private static String worst(JsonNode check, String severity) {
+    private static String firstFinding(JsonNode check, String severity) {
         for (JsonNode finding : check.path("findings")) {
             if (finding.path("severity").asText().equals(severity)) {
                 return finding.path("file").asText() + ": "
@@ -137,24 +137,24 @@ final class StoppedMember {
      * it.
      */
     public void recover(String clusterId) {
-        run(agent.throwaway(), "recover", "--accept-data-loss=" + clusterId);
+        run(agent.exitWithParent(), "recover", "--accept-data-loss=" + clusterId);
     }
 
     /** Undoes that, as long as the agent was not started on it since. */
-    public void takeBack() {
+    public void rollBack() {
         run("recover", "--take-back");
     }
 
-    private CommandOutput run(String... words) {
-        return run(agent, words);
+    private CommandOutput run(String... command) {
+        return run(agent, command);
     }
 
-    private CommandOutput run(OfflineAgentRunner by, String... words) {
-        List<String> arguments = new ArrayList<>(List.of(words));
+    private CommandOutput run(OfflineAgentRunner runner, String... command) {
+        List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of("-o", "json", "--", directory));
         StringBuilder text = new StringBuilder();
         ExitCode exitCode =
-                by.run(arguments, line -> text.append(line).append('\n')).exitCode();
+                runner.run(arguments, line -> text.append(line).append('\n')).exitCode();
         try {
             return new CommandOutput(exitCode, Json.mapper().readTree(text.toString()));
         } catch (JsonProcessingException e) {

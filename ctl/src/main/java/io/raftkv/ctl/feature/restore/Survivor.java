@@ -23,7 +23,7 @@ record Survivor(
     /**
      * Raft §5.4.1: of two logs, the one whose last entry has the later term reaches further, then the longer one.
      */
-    static final Comparator<Survivor> REACH = Comparator.comparingLong(Survivor::epoch)
+    static final Comparator<Survivor> BY_LOG_POSITION = Comparator.comparingLong(Survivor::epoch)
             .thenComparing(survivor -> survivor.extent().last());
 
     public Survivor {
@@ -34,8 +34,8 @@ record Survivor(
         return health != SurvivorHealth.UNUSABLE;
     }
 
-    boolean reachesFurtherThan(Survivor other) {
-        return REACH.compare(this, other) > 0;
+    boolean hasNewerDataThan(Survivor other) {
+        return BY_LOG_POSITION.compare(this, other) > 0;
     }
 
     /**
@@ -48,7 +48,7 @@ record Survivor(
     }
 
     /** E.g. {@code index 1234 of term 5, 2026-12-17T03:10:00Z}. */
-    public String reach() {
+    public String describePosition() {
         return "index " + extent.index() + (extent.term() == 0 ? "" : " of term " + extent.term())
                 + (extent.stamp() == null ? "" : ", " + extent.stamp());
     }

@@ -16,7 +16,7 @@ record SurvivorLogExtent(long term, long index, String stamp, long committed, Lo
     }
 
     /** What a running agent tells. */
-    public static SurvivorLogExtent told(long index, long committed) {
+    public static SurvivorLogExtent reported(long index, long committed) {
         return new SurvivorLogExtent(0, index, null, committed, null);
     }
 }

@@ -29,9 +29,9 @@ import java.util.Optional;
  * What is left of a cluster without a majority: asked of the agents, of the hosts, and of the files of stopped nodes.
  */
 final class SurvivorProbe {
-    private static final Duration ANSWER_MAX = Duration.ofMillis(2500);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(2500);
     /** Several default election timeouts: a node that follows a leader for longer than this still hears from it. */
-    private static final Duration GIVEN_UP_MAX = Duration.ofSeconds(10);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
     /** In {@code /stats}: a member that has no vote, and is as good a survivor as any. */
@@ -46,8 +46,8 @@ final class SurvivorProbe {
     }
 
     private record ProbeResult(Optional<Survivor> survivor, boolean runs, String gone) {
-        static ProbeResult gone(String why) {
-            return new ProbeResult(Optional.empty(), false, why);
+        static ProbeResult gone(String reason) {
+            return new ProbeResult(Optional.empty(), false, reason);
         }
     }
 
@@ -63,10 +63,10 @@ final class SurvivorProbe {
     /**
      * A leader that this machine cannot reach may still reach the others: if they keep following it, it has a majority.
      */
-    private static NotSettledException leaderFollowed(String who, String leader) {
+    private static NotSettledException leaderFollowed(String subject, String leader) {
         return new NotSettledException(
                 ExitCode.REFUSED,
-                who + " " + leader
+                subject + " " + leader
                         + ", which is unreachable from this machine. If the nodes can still reach that leader,"
                         + " quorum is not lost",
                 "if the leader has failed, the nodes will detect it shortly; then run this command again");
@@ -78,17 +78,17 @@ final class SurvivorProbe {
      *
      * @throws CtlException when a node leads: then nothing is lost
      */
-    SurvivorProbeResult look() {
+    SurvivorProbeResult probe() {
         Deadline deadline = Deadline.in(invocation
-                .givenTimeout()
-                .filter(given -> given.compareTo(GIVEN_UP_MAX) < 0)
-                .orElse(GIVEN_UP_MAX));
+                .explicitTimeout()
+                .filter(given -> given.compareTo(SETTLE_TIMEOUT) < 0)
+                .orElse(SETTLE_TIMEOUT));
         while (true) {
-            boolean patient = !deadline.isOver();
+            boolean canRetry = !deadline.isExpired();
             try {
-                return lookOnce(patient);
+                return probeOnce(canRetry);
             } catch (NotSettledException e) {
-                if (!patient) {
+                if (!canRetry) {
                     throw e;
                 }
                 deadline.pause(INTERVAL);
@@ -96,8 +96,8 @@ final class SurvivorProbe {
         }
     }
 
-    /** @param patient whether there is time left to look again */
-    private SurvivorProbeResult lookOnce(boolean patient) {
+    /** @param canRetry whether there is time left to look again */
+    private SurvivorProbeResult probeOnce(boolean canRetry) {
         if (context.nodes().isEmpty()) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -106,7 +106,7 @@ final class SurvivorProbe {
                             + " --replace --node id=node1,http=http://node1:8080,ssh=node1, with one --node"
                             + " for each node");
         }
-        ClusterStatus clusterStatus = invocation.survey().take();
+        ClusterStatus clusterStatus = invocation.survey().collect();
         if (clusterStatus.hasLeader()) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -117,19 +117,19 @@ final class SurvivorProbe {
         if (!clusterStatus.leader().isEmpty()) {
             throw leaderFollowed("the agents of " + context.name() + " follow", clusterStatus.leader());
         }
-        List<ProbeResult> glances = Parallel.each(context.nodes(), node -> glance(node, clusterStatus, patient));
+        List<ProbeResult> results = Parallel.map(context.nodes(), node -> nodeResult(node, clusterStatus, canRetry));
         List<Survivor> survivors = new ArrayList<>();
         List<String> running = new ArrayList<>();
         Map<String, String> gone = new LinkedHashMap<>();
-        for (int i = 0; i < glances.size(); i++) {
+        for (int i = 0; i < results.size(); i++) {
             String id = context.nodes().get(i).id();
-            ProbeResult glance = glances.get(i);
-            glance.survivor().ifPresent(survivors::add);
-            if (glance.runs()) {
+            ProbeResult nodeResult = results.get(i);
+            nodeResult.survivor().ifPresent(survivors::add);
+            if (nodeResult.runs()) {
                 running.add(id);
             }
-            if (glance.gone() != null) {
-                gone.put(id, glance.gone());
+            if (nodeResult.gone() != null) {
+                gone.put(id, nodeResult.gone());
             }
         }
         if (!running.isEmpty()) {
@@ -153,37 +153,38 @@ final class SurvivorProbe {
 
     /** If no agent reports them, the inventory is used until files are read. */
     private List<KnownMember> membersOf(ClusterStatus clusterStatus) {
-        List<KnownMember> told = clusterStatus.members().stream()
+        List<KnownMember> reported = clusterStatus.members().stream()
                 .map(node -> new KnownMember(node.id(), node.isVoter()))
                 .toList();
-        return told.isEmpty()
+        return reported.isEmpty()
                 ? context.nodes().stream()
                         .map(node -> new KnownMember(node.id(), true))
                         .toList()
-                : told;
+                : reported;
     }
 
     /**
      * An agent reports the members as of the last entry that it knows to be committed. After a restart without a
      * leader, it may know only itself. The inventory is used then, until files are read.
      */
-    private List<KnownMember> withInventory(List<KnownMember> told) {
-        List<KnownMember> members = new ArrayList<>(told);
+    private List<KnownMember> withInventory(List<KnownMember> reported) {
+        List<KnownMember> members = new ArrayList<>(reported);
         context.nodes().stream()
                 .map(NodeEntry::id)
-                .filter(id -> told.stream().noneMatch(member -> member.name().equals(id)))
+                .filter(id ->
+                        reported.stream().noneMatch(member -> member.name().equals(id)))
                 .forEach(id -> members.add(new KnownMember(id, true)));
         return members;
     }
 
-    private ProbeResult glance(NodeEntry node, ClusterStatus clusterStatus, boolean patient) {
-        Optional<NodeStatus> answers = clusterStatus.node(node.id()).filter(NodeStatus::isUp);
+    private ProbeResult nodeResult(NodeEntry node, ClusterStatus clusterStatus, boolean canRetry) {
+        Optional<NodeStatus> responding = clusterStatus.node(node.id()).filter(NodeStatus::isUp);
         HostService service = invocation.hosts().service(node);
         boolean starting = false;
         try {
             ServiceStatus status = service.status();
             starting = status.state() == ServiceState.STARTING;
-            if (status.isDown() || status.isBetweenStarts()) {
+            if (status.isDown() || status.isAwaitingRestart()) {
                 return new StoppedMember(invocation, node)
                         .read()
                         .map(survivor -> new ProbeResult(Optional.of(survivor), !status.isDown(), null))
@@ -192,63 +193,63 @@ final class SurvivorProbe {
         } catch (CtlException e) {
             // An agent that refuses its data is started again and again, and locks the directory each time.
             boolean startedMeanwhile = starting && e.exitCode() == ExitCode.LOCKED;
-            if (answers.isEmpty() && isOutOfReach(e)) {
+            if (responding.isEmpty() && isUnreachable(e)) {
                 return ProbeResult.gone(e.getMessage());
             }
             if (!startedMeanwhile) {
                 throw e;
             }
         }
-        if (starting && answers.isEmpty() && patient) {
+        if (starting && responding.isEmpty() && canRetry) {
             throw new NotSettledException(
                     ExitCode.TIMEOUT, node.id() + " is starting", "raftkvctl node logs " + node.id());
         }
-        if (answers.isPresent() && answers.get().cluster() == null) {
+        if (responding.isPresent() && responding.get().cluster() == null) {
             return ProbeResult.gone("its agent is running, but belongs to no cluster");
         }
-        return new ProbeResult(Optional.of(told(node, clusterStatus)), true, null);
+        return new ProbeResult(Optional.of(reported(node, clusterStatus)), true, null);
     }
 
     /** Whether the host is gone. One that refuses the login is not: it only needs the right key. */
-    private static boolean isOutOfReach(CtlException e) {
+    private static boolean isUnreachable(CtlException e) {
         return e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.TIMEOUT;
     }
 
     /** What a running agent says; one that does not answer can still be stopped and read. */
-    private Survivor told(NodeEntry node, ClusterStatus clusterStatus) {
+    private Survivor reported(NodeEntry node, ClusterStatus clusterStatus) {
         String cluster = null;
         long epoch = 0;
-        SurvivorLogExtent extent = SurvivorLogExtent.told(0, 0);
+        SurvivorLogExtent extent = SurvivorLogExtent.reported(0, 0);
         List<KnownMember> members = withInventory(membersOf(clusterStatus));
         String leader = "";
-        Optional<String> fence = Optional.empty();
+        Optional<String> fenceReason = Optional.empty();
         try {
-            AgentClient agent = invocation.client().at(node.http()).withTimeout(ANSWER_MAX);
+            AgentClient agent = invocation.client().at(node.http()).withTimeout(RESPONSE_TIMEOUT);
             StatsResponse stats = agent.stats();
             leader = stats.raft().leader();
             cluster = stats.node().clusterId();
             epoch = stats.node().epoch();
-            extent = SurvivorLogExtent.told(
+            extent = SurvivorLogExtent.reported(
                     stats.raft().lastIndex(), stats.raft().commitIndex());
             if (stats.raft().commitIndex() >= stats.raft().lastIndex()) {
                 members = membersOf(clusterStatus);
             }
-            fence = fence(agent.health(), stats);
-        } catch (CtlException noFigures) {
+            fenceReason = fenceReason(agent.health(), stats);
+        } catch (CtlException noStats) {
             // It counts as one that holds nothing, until its files are read.
         }
         if (leader != null && !leader.isEmpty()) {
             throw leaderFollowed(node.id() + " follows", leader);
         }
-        SurvivorHealth health = fence.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
-        return new Survivor(node.id(), cluster, epoch, extent, health, 0, fence.orElse(null), members);
+        SurvivorHealth health = fenceReason.isEmpty() ? SurvivorHealth.WHOLE : SurvivorHealth.UNUSABLE;
+        return new Survivor(node.id(), cluster, epoch, extent, health, 0, fenceReason.orElse(null), members);
     }
 
     /**
      * Why a running node will never vote again, such as one that was put back to an old copy of its data: it answers,
      * and still cannot help to elect anybody. The agent's own remedy is left out, for this command is one.
      */
-    private static Optional<String> fence(HealthResponse health, StatsResponse stats) {
+    private static Optional<String> fenceReason(HealthResponse health, StatsResponse stats) {
         boolean votes = !Boolean.FALSE.equals(health.votes());
         return votes || stats.raft().state().equals(LEARNER)
                 ? Optional.empty()
@@ -259,13 +260,13 @@ final class SurvivorProbe {
     }
 
     private static Survivor withoutTerm(Survivor survivor) {
-        SurvivorLogExtent told = SurvivorLogExtent.told(
+        SurvivorLogExtent reported = SurvivorLogExtent.reported(
                 survivor.extent().index(), survivor.extent().committed());
         return new Survivor(
                 survivor.node(),
                 survivor.clusterId(),
                 survivor.epoch(),
-                told,
+                reported,
                 survivor.health(),
                 survivor.supersededBy(),
                 survivor.problem(),

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 record SurvivorSelection(Survivor chosen, List<String> remarks) {
     /** If two hold the same, the one without damage; then by name, so that the choice is always the same. */
     private static final Comparator<Survivor> ORDER =
-            Survivor.REACH.reversed().thenComparing(Survivor::health).thenComparing(Survivor::node);
+            Survivor.BY_LOG_POSITION.reversed().thenComparing(Survivor::health).thenComparing(Survivor::node);
 
     public SurvivorSelection {
         remarks = List.copyOf(remarks);
@@ -25,13 +25,14 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
     /**
      * The usable one that reaches furthest.
      *
-     * @param wanted by the operator, whatever the others hold
+     * @param requested by the operator, whatever the others hold
      * @throws CtlException when none can go on, or not the wanted one
      */
-    public static SurvivorSelection among(List<Survivor> survivors, Optional<String> wanted) {
+    public static SurvivorSelection select(List<Survivor> survivors, Optional<String> requested) {
         List<Survivor> usable =
                 survivors.stream().filter(Survivor::isUsable).sorted(ORDER).toList();
-        Survivor chosen = wanted.map(node -> named(node, survivors))
+        Survivor chosen = requested
+                .map(node -> named(node, survivors))
                 .or(() -> usable.stream().findFirst())
                 .orElseThrow(() -> noneUsable(survivors));
         List<String> remarks = new ArrayList<>();
@@ -75,19 +76,19 @@ record SurvivorSelection(Survivor chosen, List<String> remarks) {
     }
 
     private static Optional<String> remark(Survivor chosen, Survivor other) {
-        boolean further = other.reachesFurtherThan(chosen);
+        boolean ahead = other.hasNewerDataThan(chosen);
         if (!other.isUsable()) {
             return Optional.of(other.node() + " is not used: " + other.problem()
-                    + (further
-                            ? ". It had newer data, up to " + other.reach()
+                    + (ahead
+                            ? ". It had newer data, up to " + other.describePosition()
                                     + ": data stored only on that node will be lost"
                             : ". It had nothing that " + chosen.node() + " lacks"));
         }
-        if (further) {
-            return Optional.of(other.node() + " has newer data, up to " + other.reach()
+        if (ahead) {
+            return Optional.of(other.node() + " has newer data, up to " + other.describePosition()
                     + ": data stored only on that node will be lost");
         }
-        return Survivor.REACH.compare(chosen, other) == 0
+        return Survivor.BY_LOG_POSITION.compare(chosen, other) == 0
                 ? Optional.of(other.node() + " has exactly the same data")
                 : Optional.empty();
     }

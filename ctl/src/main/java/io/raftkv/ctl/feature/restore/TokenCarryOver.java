@@ -26,29 +26,33 @@ record TokenCarryOver(Invocation invocation, NodeGroup nodes) {
                     + " NODE if your token is rejected";
 
     /** @param unpacked the founder's next data directory */
-    void leaveIn(Path unpacked) {
+    void writeTo(Path unpacked) {
         if (!invocation.hasToken()) {
             return;
         }
-        Parallel.each(nodes.all(), this::of).stream()
+        Parallel.map(nodes.all(), this::fetchTokens).stream()
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingLong(TokensResponse::revision))
                 .ifPresent(newest -> {
                     Host host = invocation
                             .hosts()
                             .host(NodeArgument.entry(
-                                    invocation.context(), nodes.founder().id()));
-                    String owner =
-                            new RemoteFile(host, unpacked.toString()).rights().owner();
-                    new RemoteFile(host, unpacked.resolve(TokenApi.CARRIED_FILE).toString())
+                                    invocation.context(), nodes.bootstrapNode().id()));
+                    String owner = new RemoteFile(host, unpacked.toString())
+                            .permissions()
+                            .owner();
+                    new RemoteFile(
+                                    host,
+                                    unpacked.resolve(TokenApi.PRESERVED_TOKENS_FILE)
+                                            .toString())
                             .write(Json.bytes(newest), new RemoteFilePermissions("600", owner));
                 });
     }
 
-    private Optional<TokensResponse> of(ManagedNode node) {
+    private Optional<TokensResponse> fetchTokens(ManagedNode node) {
         try {
             return Optional.of(invocation.client().at(node.http()).tokens(true));
-        } catch (CtlException downOrOfAnEarlierVersion) {
+        } catch (CtlException unavailable) {
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ public final class RunbookCommand extends GroupCommand {
         private static final int TABLE_COLUMNS_MAX = 120;
 
         /** Stars for emphasis, or a piece of code, in which a star is a star. */
-        private static final Pattern MARKS =
+        private static final Pattern EMPHASIS =
                 Pattern.compile("(`[^`]*`)|\\*\\*|(?<!\\*)\\*(?!\\*)(?=\\S)|(?<=\\S)\\*(?!\\*)");
 
         @Parameters(
@@ -84,7 +84,7 @@ public final class RunbookCommand extends GroupCommand {
                 if (!line.startsWith("|")) {
                     flushTable(rows, report);
                 }
-                if (code || fence || !goesOn(line)) {
+                if (code || fence || !continuesParagraph(line)) {
                     flush(paragraph, report);
                 }
                 if (fence) {
@@ -108,7 +108,7 @@ public final class RunbookCommand extends GroupCommand {
         }
 
         /** Whether a line belongs to the paragraph before it: it begins neither an item, a row nor a heading. */
-        private static boolean goesOn(String line) {
+        private static boolean continuesParagraph(String line) {
             return !line.isBlank() && !line.matches("(#|\\||\\s*(- |\\d+\\. )).*");
         }
 
@@ -152,7 +152,7 @@ public final class RunbookCommand extends GroupCommand {
         }
 
         private static String plain(String text) {
-            return MARKS.matcher(LINK.matcher(text).replaceAll(link -> Matcher.quoteReplacement(linkText(link))))
+            return EMPHASIS.matcher(LINK.matcher(text).replaceAll(link -> Matcher.quoteReplacement(linkText(link))))
                     .replaceAll("$1");
         }
 

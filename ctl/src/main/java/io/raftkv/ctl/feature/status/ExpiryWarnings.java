@@ -22,43 +22,44 @@ import java.util.Optional;
 
 /** Certificates and tokens that end soon, from the agents' metrics. They leave the verdict as it is. */
 final class ExpiryWarnings {
-    private static final String TOKEN_END = "raftkv_token_expiry_timestamp_seconds";
-    private static final Duration TOKEN_NOTICE = Duration.ofDays(14);
+    private static final String TOKEN_EXPIRY_METRIC = "raftkv_token_expiry_timestamp_seconds";
+    private static final Duration TOKEN_WARNING_PERIOD = Duration.ofDays(14);
 
     private ExpiryWarnings() {}
 
     private record NodeExpiries(String node, Optional<Duration> certificate, Optional<Duration> token) {}
 
     static List<ClusterFinding> of(Invocation invocation, ClusterStatus status) {
-        List<NodeExpiries> ends = Parallel.each(ResponsiveAgents.of(invocation::agentOf, status), ExpiryWarnings::ends);
+        List<NodeExpiries> expiries =
+                Parallel.map(ResponsiveAgents.of(invocation::agentOf, status), ExpiryWarnings::expiries);
         List<ClusterFinding> findings = new ArrayList<>();
-        for (NodeExpiries each : ends) {
+        for (NodeExpiries each : expiries) {
             each.certificate()
-                    .ifPresent(left -> findings.add(reminder(
+                    .ifPresent(remaining -> findings.add(warning(
                             "CERTIFICATE",
                             each.node(),
-                            "the certificate " + words(left),
+                            "the certificate " + describe(remaining),
                             "raftkvctl tls renew   # if an external CA issued the certificate, renew it"
                                     + " with that CA")));
         }
-        ends.stream()
+        expiries.stream()
                 .flatMap(each -> each.token().stream())
                 .min(Comparator.naturalOrder())
-                .filter(left -> left.compareTo(TOKEN_NOTICE) < 0)
-                .ifPresent(left -> findings.add(reminder(
+                .filter(remaining -> remaining.compareTo(TOKEN_WARNING_PERIOD) < 0)
+                .ifPresent(remaining -> findings.add(warning(
                         "TOKEN_EXPIRY",
                         null,
-                        "a token that is in use " + words(left),
+                        "a token that is in use " + describe(remaining),
                         "raftkvctl token list; then: raftkvctl token rotate NAME")));
         return findings;
     }
 
-    private static NodeExpiries ends(ResponsiveAgent agent) {
+    private static NodeExpiries expiries(ResponsiveAgent agent) {
         String node = agent.node().id();
         try {
-            MetricsSample figures = MetricsSample.parse(agent.client().metrics());
-            return new NodeExpiries(node, expiringCertificate(figures), left(figures, TOKEN_END));
-        } catch (CtlException notTold) {
+            MetricsSample metrics = MetricsSample.parse(agent.client().metrics());
+            return new NodeExpiries(node, expiringCertificate(metrics), remaining(metrics, TOKEN_EXPIRY_METRIC));
+        } catch (CtlException unavailable) {
             return new NodeExpiries(node, Optional.empty(), Optional.empty());
         }
     }
@@ -71,17 +72,17 @@ final class ExpiryWarnings {
                 .findFirst();
     }
 
-    private static Optional<Duration> left(MetricsSample figures, String metric) {
-        return figures.smallest(metric)
+    private static Optional<Duration> remaining(MetricsSample metrics, String metric) {
+        return metrics.min(metric)
                 .filter(seconds -> seconds > 0)
                 .map(seconds -> Duration.between(Instant.now(), Instant.ofEpochSecond(Math.round(seconds))));
     }
 
-    private static String words(Duration left) {
-        return left.isNegative() ? "has expired" : "expires in " + HumanDuration.of(left);
+    private static String describe(Duration remaining) {
+        return remaining.isNegative() ? "has expired" : "expires in " + HumanDuration.format(remaining);
     }
 
-    private static ClusterFinding reminder(String code, String node, String evidence, String remedy) {
+    private static ClusterFinding warning(String code, String node, String evidence, String remedy) {
         return new ClusterFinding(FindingSeverity.WARNING, node, new HealthProblem(code, evidence, remedy));
     }
 }

@@ -20,12 +20,12 @@ import java.util.Optional;
 
 /** Dates the findings of a status. Without a finding that the past can date, no node is asked anything. */
 final class FindingStartTimes {
-    private static final Map<HistoryResolution, Duration> LOOKS_BACK =
+    private static final Map<HistoryResolution, Duration> LOOKBACK =
             Map.of(HistoryResolution.MINUTE, Duration.ofDays(2), HistoryResolution.HOUR, Duration.ofDays(30));
     /** An answer may take this long, so a smaller difference says nothing about the node's clock. */
-    private static final Duration CLOCK_UNSURE = Duration.ofSeconds(2);
+    private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
-    private final Map<FindingKey, Optional<Instant>> onsets = new HashMap<>();
+    private final Map<FindingKey, Optional<Instant>> startTimes = new HashMap<>();
 
     private record FindingKey(String code, String node) {
         FindingKey(ClusterFinding finding) {
@@ -36,25 +36,26 @@ final class FindingStartTimes {
     FindingStartTimes(Invocation invocation, ClusterStatus status) {
         if (!dateable(status).isEmpty()) {
             Instant now = Instant.now();
-            ProblemStartTimes past = new ProblemStartTimes(
+            ProblemStartTimes history = new ProblemStartTimes(
                     status,
-                    ask(invocation, status, HistoryResolution.MINUTE, now),
-                    ask(invocation, status, HistoryResolution.HOUR, now),
+                    fetchHistory(invocation, status, HistoryResolution.MINUTE, now),
+                    fetchHistory(invocation, status, HistoryResolution.HOUR, now),
                     now);
-            dateable(status).forEach(finding -> onsets.put(new FindingKey(finding), past.of(finding)));
+            dateable(status).forEach(finding -> startTimes.put(new FindingKey(finding), history.of(finding)));
         }
     }
 
     /** Whether it was made for the same findings. */
-    boolean fits(ClusterStatus status) {
+    boolean matches(ClusterStatus status) {
         List<ClusterFinding> findings = dateable(status);
-        return findings.size() == onsets.size()
-                && findings.stream().map(FindingKey::new).allMatch(onsets::containsKey);
+        return findings.size() == startTimes.size()
+                && findings.stream().map(FindingKey::new).allMatch(startTimes::containsKey);
     }
 
-    ClusterStatus dated(ClusterStatus status) {
-        return status.with(status.findings().stream()
-                .map(finding -> onsets.getOrDefault(new FindingKey(finding), Optional.empty())
+    ClusterStatus withStartTimes(ClusterStatus status) {
+        return status.withFindings(status.findings().stream()
+                .map(finding -> startTimes
+                        .getOrDefault(new FindingKey(finding), Optional.empty())
                         .map(finding::since)
                         .orElse(finding))
                 .toList());
@@ -62,34 +63,41 @@ final class FindingStartTimes {
 
     private static List<ClusterFinding> dateable(ClusterStatus status) {
         return status.findings().stream()
-                .filter(finding -> !ProblemStartTimes.needs(finding).isEmpty())
+                .filter(finding ->
+                        !ProblemStartTimes.requiredResolutions(finding).isEmpty())
                 .toList();
     }
 
-    private static List<NodeHistory> ask(
-            Invocation invocation, ClusterStatus status, HistoryResolution step, Instant now) {
+    private static List<NodeHistory> fetchHistory(
+            Invocation invocation, ClusterStatus status, HistoryResolution historyResolution, Instant now) {
         return status.findings().stream()
-                        .anyMatch(finding -> ProblemStartTimes.needs(finding).contains(step))
-                ? Parallel.each(ResponsiveAgents.of(invocation::agentOf, status), agent -> ask(agent, step, now))
+                        .anyMatch(finding ->
+                                ProblemStartTimes.requiredResolutions(finding).contains(historyResolution))
+                ? Parallel.map(
+                        ResponsiveAgents.of(invocation::agentOf, status),
+                        agent -> fetchHistory(agent, historyResolution, now))
                 : List.of();
     }
 
     /** One question with little patience, unlike {@link io.raftkv.ctl.service.history.HistoryClient}: the status must not wait for it. */
-    private static NodeHistory ask(ResponsiveAgent agent, HistoryResolution step, Instant now) {
+    private static NodeHistory fetchHistory(ResponsiveAgent agent, HistoryResolution historyResolution, Instant now) {
         String id = agent.node().id();
         try {
-            HistoryResponse told =
-                    agent.client().history(step, now.minus(LOOKS_BACK.get(step)), now.plus(Duration.ofDays(1)));
-            Duration ahead = Duration.ofMillis(told.nowMillis() - System.currentTimeMillis());
+            HistoryResponse response = agent.client()
+                    .history(
+                            historyResolution,
+                            now.minus(LOOKBACK.get(historyResolution)),
+                            now.plus(Duration.ofDays(1)));
+            Duration clockOffset = Duration.ofMillis(response.nowMillis() - System.currentTimeMillis());
             return new NodeHistory(
                     id,
-                    told.samples(),
-                    told.events(),
+                    response.samples(),
+                    response.events(),
                     Optional.empty(),
-                    ahead.abs().compareTo(CLOCK_UNSURE) < 0 ? Duration.ZERO : ahead,
+                    clockOffset.abs().compareTo(CLOCK_TOLERANCE) < 0 ? Duration.ZERO : clockOffset,
                     Optional.empty());
-        } catch (CtlException notTold) {
-            return NodeHistory.unknown(id, notTold.getMessage());
+        } catch (CtlException unavailable) {
+            return NodeHistory.unavailable(id, unavailable.getMessage());
         }
     }
 }

@@ -32,21 +32,21 @@ public final class HealthCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         ClusterProbe survey = invocation.survey();
-        Optional<Deadline> deadline = invocation.givenTimeout().map(Deadline::in);
+        Optional<Deadline> deadline = invocation.explicitTimeout().map(Deadline::in);
         boolean repeated = watching.watch() || exitWhenHealthy;
         while (true) {
-            ClusterStatus status = survey.takeTwice();
+            ClusterStatus status = survey.collectWithRetry();
             boolean healthy = status.verdict() == ClusterVerdict.HEALTHY;
             if (!repeated) {
                 invocation.print(StatusReport.health(status));
                 return healthy ? ExitCode.OK : ExitCode.UNHEALTHY;
             }
-            invocation.output().printNext(StatusReport.health(status));
+            invocation.output().printRefreshed(StatusReport.health(status));
             if (healthy && exitWhenHealthy) {
                 return ExitCode.OK;
             }
             Duration interval = watching.interval();
-            if (deadline.isPresent() && deadline.get().left().compareTo(interval) <= 0) {
+            if (deadline.isPresent() && deadline.get().remaining().compareTo(interval) <= 0) {
                 return exitWhenHealthy ? ExitCode.TIMEOUT : healthy ? ExitCode.OK : ExitCode.UNHEALTHY;
             }
             watching.pause();

@@ -9,21 +9,21 @@ final class KeyPressReader implements AutoCloseable {
     private static final int NONE = -1;
 
     private final Console console;
-    private final String before;
-    private final Thread atExit = new Thread(this::restore, "terminal as it was");
+    private final String savedSettings;
+    private final Thread shutdownHook = new Thread(this::restore, "terminal as it was");
 
-    private KeyPressReader(Console console, String before) {
+    private KeyPressReader(Console console, String savedSettings) {
         this.console = console;
-        this.before = before;
+        this.savedSettings = savedSettings;
     }
 
     /** Where nobody sits at a terminal, no key is ever pressed. */
     static KeyPressReader of(Console console) {
-        String before = console.inTerminal() ? stty("-g") : "";
-        KeyPressReader keys = new KeyPressReader(console, before);
-        if (!before.isEmpty()) {
+        String savedSettings = console.inTerminal() ? stty("-g") : "";
+        KeyPressReader keys = new KeyPressReader(console, savedSettings);
+        if (!savedSettings.isEmpty()) {
             stty("-icanon -echo");
-            Runtime.getRuntime().addShutdownHook(keys.atExit);
+            Runtime.getRuntime().addShutdownHook(keys.shutdownHook);
         }
         return keys;
     }
@@ -40,14 +40,14 @@ final class KeyPressReader implements AutoCloseable {
     }
 
     private void restore() {
-        stty(before);
+        stty(savedSettings);
     }
 
     private static String stty(String setting) {
         try {
             Process stty = new ProcessBuilder("sh", "-c", "stty " + setting + " </dev/tty 2>/dev/null").start();
-            String answer = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-            return stty.waitFor() == 0 ? answer : "";
+            String output = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+            return stty.waitFor() == 0 ? output : "";
         } catch (IOException e) {
             return "";
         } catch (InterruptedException e) {
@@ -58,8 +58,8 @@ final class KeyPressReader implements AutoCloseable {
 
     @Override
     public void close() {
-        if (!before.isEmpty()) {
-            Runtime.getRuntime().removeShutdownHook(atExit);
+        if (!savedSettings.isEmpty()) {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
             restore();
         }
     }

@@ -34,35 +34,37 @@ public final class StatusCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         ClusterProbe survey = invocation.survey();
-        Notices asides = null;
+        Notices notices = null;
         while (watching.watch() && !Thread.currentThread().isInterrupted()) {
-            ClusterStatus status = survey.takeTwice();
-            if (asides == null || asides.stale().isOver() || !asides.since().fits(status)) {
-                asides = Notices.of(invocation, status);
+            ClusterStatus status = survey.collectWithRetry();
+            if (notices == null
+                    || notices.stale().isExpired()
+                    || !notices.since().matches(status)) {
+                notices = Notices.of(invocation, status);
             }
-            invocation.output().printNext(asides.with(status));
+            invocation.output().printRefreshed(notices.report(status));
             watching.pause();
         }
-        ClusterStatus status = survey.takeTwice();
-        invocation.print(Notices.of(invocation, status).with(status));
+        ClusterStatus status = survey.collectWithRetry();
+        invocation.print(Notices.of(invocation, status).report(status));
         return status.verdict() == ClusterVerdict.UNREACHABLE ? ExitCode.UNHEALTHY : ExitCode.OK;
     }
 
     /** What changes so seldom that {@code --watch} does not ask for it each time. */
     private record Notices(
             List<ClusterFinding> reminders, List<ClusterNote> notes, FindingStartTimes since, Deadline stale) {
-        private static final Duration KEPT = Duration.ofMinutes(1);
+        private static final Duration CACHE_TTL = Duration.ofMinutes(1);
 
         static Notices of(Invocation invocation, ClusterStatus status) {
             return new Notices(
                     ExpiryWarnings.of(invocation, status),
                     ClusterNote.of(invocation.context(), invocation.hosts(), invocation::agentOf, status),
                     new FindingStartTimes(invocation, status),
-                    Deadline.in(KEPT));
+                    Deadline.in(CACHE_TTL));
         }
 
-        CommandReport with(ClusterStatus status) {
-            return StatusReport.status(since.dated(status), reminders, notes);
+        CommandReport report(ClusterStatus status) {
+            return StatusReport.status(since.withStartTimes(status), reminders, notes);
         }
     }
 }

@@ -29,7 +29,7 @@ final class StatusReport {
     /** The one screen: headline, one row per node, what is wrong. */
     static CommandReport status(ClusterStatus status, List<ClusterFinding> reminders, List<ClusterNote> notes) {
         CommandReport report = CommandReport.of("ClusterStatus", new StatusView(status, reminders, notes))
-                .sentence(
+                .wrappedLine(
                         "CLUSTER ".length(),
                         Cell.of("CLUSTER ", TextStyle.STRONG),
                         Cell.of(status.name(), TextStyle.STRONG),
@@ -50,12 +50,12 @@ final class StatusReport {
     /** The verdict, and the findings that led to it. */
     static CommandReport health(ClusterStatus status) {
         CommandReport report = CommandReport.of("ClusterHealth", status)
-                .sentence(
+                .wrappedLine(
                         INDENT,
                         Cell.of(status.verdict(), style(status.verdict())),
                         "  ",
                         status.name(),
-                        "  " + up(status) + " of " + status.nodes().size() + " nodes up",
+                        "  " + countUp(status) + " of " + status.nodes().size() + " nodes up",
                         "  " + tolerance(status),
                         "  leader " + (status.leader().isEmpty() ? "none" : status.leader()))
                 .name(status.verdict().name());
@@ -65,14 +65,14 @@ final class StatusReport {
 
     private static void addFindings(CommandReport report, List<ClusterFinding> findings) {
         for (ClusterFinding finding : findings) {
-            report.sentence(
+            report.wrappedLine(
                     INDENT,
                     finding.isFailure() ? Cell.of("FAIL ", TextStyle.BAD) : Cell.of("WARN ", TextStyle.WARNING),
                     finding.code(),
                     finding.node() == null ? "" : " " + finding.node(),
                     ": ",
                     finding.evidence());
-            ProblemStartTimes.inWords(finding)
+            ProblemStartTimes.format(finding)
                     .ifPresent(since -> report.line(Cell.of("     since: ", TextStyle.FAINT), since));
             if (finding.remedy() != null) {
                 report.line(Cell.of("     try: ", TextStyle.FAINT), finding.remedy());
@@ -90,7 +90,7 @@ final class StatusReport {
         return "tolerates " + status.tolerates() + (status.tolerates() == 1 ? " failure" : " failures");
     }
 
-    private static long up(ClusterStatus status) {
+    private static long countUp(ClusterStatus status) {
         return status.nodes().stream().filter(NodeStatus::isUp).count();
     }
 
@@ -116,17 +116,19 @@ final class StatusReport {
                 Column.left("RAFT").wide(),
                 Column.left("HTTP").wide());
         for (NodeStatus node : status.nodes()) {
-            boolean leads = node.id().equals(status.leader());
+            boolean isLeader = node.id().equals(status.leader());
             table.row(
-                    Cell.of(node.id(), leads ? TextStyle.STRONG : TextStyle.PLAIN),
+                    Cell.of(node.id(), isLeader ? TextStyle.STRONG : TextStyle.PLAIN),
                     node.role(),
                     Cell.of(node.state(), style(node.state())),
                     node.version(),
                     node.appliedIndex(),
-                    leads || node.lag() == null ? "-" : node.lag(),
-                    node.walBytes() == null ? null : HumanSize.of(node.walBytes()),
+                    isLeader || node.lag() == null ? "-" : node.lag(),
+                    node.walBytes() == null ? null : HumanSize.format(node.walBytes()),
                     node.diskUsedPercent() == null ? null : node.diskUsedPercent() + "%",
-                    node.uptimeSeconds() == null ? null : HumanDuration.of(Duration.ofSeconds(node.uptimeSeconds())),
+                    node.uptimeSeconds() == null
+                            ? null
+                            : HumanDuration.format(Duration.ofSeconds(node.uptimeSeconds())),
                     node.keyCount(),
                     node.walSegments(),
                     node.snapshotIndex(),
@@ -134,7 +136,7 @@ final class StatusReport {
                     node.address(),
                     node.http());
         }
-        return table.sparing("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
+        return table.withOptionalColumns("WAL", "APPLIED", "UPTIME", "VERSION", "DISK", "LAG");
     }
 
     private static TextStyle style(ClusterVerdict verdict) {

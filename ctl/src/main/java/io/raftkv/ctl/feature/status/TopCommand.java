@@ -40,9 +40,10 @@ import picocli.CommandLine.Option;
         },
         footer = {"raftkvctl top", "raftkvctl top --interval 10s --count 1 -o json"})
 public final class TopCommand extends CtlCommand {
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration KEY_POLL_INTERVAL = Duration.ofMillis(50);
     private static final int SAMPLES_MIN = 1;
-    private static final String KEYS = "sort: o ops, p P99, e errors, l lag, n name   1-9 details   0 back   q quit";
+    private static final String KEY_HELP =
+            "sort: o ops, p P99, e errors, l lag, n name   1-9 details   0 back   q quit";
     private static final String DURATION = "kvstore_storage_operation_duration_seconds";
     private static final String OPERATIONS = "kvstore_storage_operations_total";
     private static final String STARTED = "process_start_time_seconds";
@@ -58,7 +59,7 @@ public final class TopCommand extends CtlCommand {
     /** @param nanos when it was taken, by {@link System#nanoTime} */
     private record Sample(MetricsSample figures, long nanos) {
         /** Counters begin at 0 again when their process does. */
-        boolean isOfSameProcess(Sample other) {
+        boolean isFromSameProcess(Sample other) {
             return figures.sum(STARTED) == other.figures.sum(STARTED);
         }
 
@@ -89,47 +90,48 @@ public final class TopCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        Duration each = interval();
+        Duration refreshInterval = interval();
         Comparator<NodeActivity> order = Comparator.comparing(NodeActivity::id);
-        String opened = null;
+        String selectedId = null;
         ClusterActivity last = sample(invocation);
         try (KeyPressReader keys = KeyPressReader.of(invocation.output().console())) {
             List<NodeActivity> shown =
-                    invocation.output().console().outTerminal() ? show(invocation, last, order, opened) : List.of();
+                    invocation.output().console().outTerminal() ? show(invocation, last, order, selectedId) : List.of();
             for (int refreshes = 0; count == null || refreshes < count; refreshes++) {
-                Deadline next = Deadline.in(each);
-                while (!next.isOver()) {
+                Deadline next = Deadline.in(refreshInterval);
+                while (!next.isExpired()) {
                     int key = keys.next();
                     if (key == 'q') {
                         return ExitCode.OK;
                     }
                     if (key < 0) {
-                        next.pause(LOOK);
+                        next.pause(KEY_POLL_INTERVAL);
                         continue;
                     }
                     order = order(key).orElse(order);
                     if (key >= '0' && key <= '9') {
-                        opened = key == '0' || key - '0' > shown.size()
+                        selectedId = key == '0' || key - '0' > shown.size()
                                 ? null
                                 : shown.get(key - '1').id();
                     }
-                    shown = show(invocation, last, order, opened);
+                    shown = show(invocation, last, order, selectedId);
                 }
                 last = sample(invocation);
-                shown = show(invocation, last, order, opened);
+                shown = show(invocation, last, order, selectedId);
             }
         }
         return ExitCode.OK;
     }
 
     private static List<NodeActivity> show(
-            Invocation invocation, ClusterActivity paces, Comparator<NodeActivity> order, String opened) {
-        List<NodeActivity> rows = paces.nodes().stream().sorted(order).toList();
-        CommandReport report = report(new ClusterActivity(paces.cluster(), paces.leader(), rows), opened);
+            Invocation invocation, ClusterActivity clusterActivity, Comparator<NodeActivity> order, String selectedId) {
+        List<NodeActivity> rows = clusterActivity.nodes().stream().sorted(order).toList();
+        CommandReport report =
+                report(new ClusterActivity(clusterActivity.cluster(), clusterActivity.leader(), rows), selectedId);
         if (invocation.output().console().outTerminal()) {
-            report.line(Cell.of(KEYS, TextStyle.FAINT));
+            report.line(Cell.of(KEY_HELP, TextStyle.FAINT));
         }
-        invocation.output().printNext(report);
+        invocation.output().printRefreshed(report);
         return rows;
     }
 
@@ -146,59 +148,59 @@ public final class TopCommand extends CtlCommand {
             case 'o' -> Optional.of(descending(NodeActivity::operations));
             case 'p' -> Optional.of(descending(NodeActivity::p99Millis));
             case 'e' -> Optional.of(descending(NodeActivity::errors));
-            case 'l' -> Optional.of(descending(pace -> pace.lag() == null ? null : (double) pace.lag()));
+            case 'l' -> Optional.of(descending(activity -> activity.lag() == null ? null : (double) activity.lag()));
             case 'n' -> Optional.of(Comparator.comparing(NodeActivity::id));
             default -> Optional.empty();
         };
     }
 
-    private static Comparator<NodeActivity> descending(Function<NodeActivity, Double> figure) {
-        return Comparator.comparing(figure, Comparator.nullsLast(Comparator.reverseOrder()));
+    private static Comparator<NodeActivity> descending(Function<NodeActivity, Double> metric) {
+        return Comparator.comparing(metric, Comparator.nullsLast(Comparator.reverseOrder()));
     }
 
     private ClusterActivity sample(Invocation invocation) {
-        ClusterStatus status = invocation.survey().take();
+        ClusterStatus status = invocation.survey().collect();
         List<NodeActivity> paces = status.nodes().stream()
-                .map(node -> pace(invocation, node, status.leader()))
+                .map(node -> activity(invocation, node, status.leader()))
                 .toList();
         return new ClusterActivity(status.name(), status.leader(), paces);
     }
 
-    private NodeActivity pace(Invocation invocation, NodeStatus node, String leader) {
-        Optional<Sample> now = figures(invocation, node);
+    private NodeActivity activity(Invocation invocation, NodeStatus node, String leader) {
+        Optional<Sample> now = metrics(invocation, node);
         Optional<Sample> earlier = Optional.ofNullable(samples.remove(node.id()))
-                .filter(sample -> now.filter(sample::isOfSameProcess).isPresent());
+                .filter(sample -> now.filter(sample::isFromSameProcess).isPresent());
         now.ifPresent(sample -> samples.put(node.id(), sample));
         Long lag = node.id().equals(leader) ? null : node.lag();
         if (earlier.isEmpty()) {
             return new NodeActivity(
                     node.id(), node.role(), node.state(), null, null, null, null, node.walBytes(), lag, Map.of());
         }
-        MetricsSample done = now.get().figures().since(earlier.get().figures());
+        MetricsSample delta = now.get().figures().since(earlier.get().figures());
         double seconds = now.get().secondsSince(earlier.get());
-        double reads = done.sum(OPERATIONS, "operation=\"get\"");
-        double hits = done.sum(OPERATIONS, "operation=\"get\"", "status=\"cache_hit\"");
+        double reads = delta.sum(OPERATIONS, "operation=\"get\"");
+        double hits = delta.sum(OPERATIONS, "operation=\"get\"", "status=\"cache_hit\"");
         return new NodeActivity(
                 node.id(),
                 node.role(),
                 node.state(),
-                done.sum(OPERATIONS) / seconds,
-                millis(done.percentile99(DURATION, SAMPLES_MIN)),
-                done.sum("kvstore_http_requests_total", "status=\"5xx\"") / seconds,
+                delta.sum(OPERATIONS) / seconds,
+                millis(delta.percentile99(DURATION, SAMPLES_MIN)),
+                delta.sum("kvstore_http_requests_total", "status=\"5xx\"") / seconds,
                 reads == 0 ? null : (int) Math.round(100 * hits / reads),
                 node.walBytes(),
                 lag,
-                details(now.get().figures(), done, seconds));
+                details(now.get().figures(), delta, seconds));
     }
 
-    private static Optional<Sample> figures(Invocation invocation, NodeStatus node) {
+    private static Optional<Sample> metrics(Invocation invocation, NodeStatus node) {
         if (!node.isUp() || node.http() == null) {
             return Optional.empty();
         }
         try {
-            MetricsSample figures = MetricsSample.parse(invocation.agentOf(node).metrics());
-            return Optional.of(new Sample(figures, System.nanoTime()));
-        } catch (CtlException noAnswer) {
+            MetricsSample metrics = MetricsSample.parse(invocation.agentOf(node).metrics());
+            return Optional.of(new Sample(metrics, System.nanoTime()));
+        } catch (CtlException unavailable) {
             return Optional.empty();
         }
     }
@@ -207,23 +209,24 @@ public final class TopCommand extends CtlCommand {
         return seconds.map(value -> value * 1000).orElse(null);
     }
 
-    private static Map<String, Object> details(MetricsSample now, MetricsSample done, double seconds) {
+    private static Map<String, Object> details(MetricsSample now, MetricsSample delta, double seconds) {
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("reads/s", Math.round(done.sum(OPERATIONS, "operation=\"get\"") / seconds));
-        details.put("writes/s", Math.round(done.sum(OPERATIONS, "operation=\"put\"") / seconds));
-        details.put("P99 read", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"get\"")));
-        details.put("P99 write", within(done.percentile99(DURATION, SAMPLES_MIN, "operation=\"put\"")));
-        details.put("P99 fsync", within(done.percentile99("raftkv_wal_fsync_duration_seconds", SAMPLES_MIN)));
+        details.put("reads/s", Math.round(delta.sum(OPERATIONS, "operation=\"get\"") / seconds));
+        details.put("writes/s", Math.round(delta.sum(OPERATIONS, "operation=\"put\"") / seconds));
+        details.put("P99 read", formatPercentile(delta.percentile99(DURATION, SAMPLES_MIN, "operation=\"get\"")));
+        details.put("P99 write", formatPercentile(delta.percentile99(DURATION, SAMPLES_MIN, "operation=\"put\"")));
+        details.put(
+                "P99 fsync", formatPercentile(delta.percentile99("raftkv_wal_fsync_duration_seconds", SAMPLES_MIN)));
         details.put("requests in flight", Math.round(now.sum("kvstore_http_requests_in_flight")));
         details.put("keys", Math.round(now.sum("kvstore_storage_keys_total")));
         details.put("cache entries", Math.round(now.sum("kvstore_cache_entries")));
         details.put("WAL segments", Math.round(now.sum("raftkv_wal_segments_total")));
-        details.put("heap used", HumanSize.of(Math.round(now.sum("jvm_memory_used_bytes", "area=\"heap\""))));
+        details.put("heap used", HumanSize.format(Math.round(now.sum("jvm_memory_used_bytes", "area=\"heap\""))));
         details.put("open files", Math.round(now.sum("process_open_fds")));
         return details;
     }
 
-    private static String within(Optional<Double> seconds) {
+    private static String formatPercentile(Optional<Double> seconds) {
         return seconds.map(value ->
                         Double.isInfinite(value) ? "above the largest histogram bucket" : latency(value * 1000))
                 .orElse("-");
@@ -233,15 +236,16 @@ public final class TopCommand extends CtlCommand {
         return millis >= 1 ? Math.round(millis) + "ms" : Math.round(millis * 1000) + "us";
     }
 
-    private static CommandReport report(ClusterActivity paces, String opened) {
-        CommandReport report = CommandReport.of("ClusterPace", paces);
-        Optional<NodeActivity> one =
-                paces.nodes().stream().filter(pace -> pace.id().equals(opened)).findFirst();
-        if (one.isPresent()) {
+    private static CommandReport report(ClusterActivity clusterActivity, String selectedId) {
+        CommandReport report = CommandReport.of("ClusterPace", clusterActivity);
+        Optional<NodeActivity> selected = clusterActivity.nodes().stream()
+                .filter(activity -> activity.id().equals(selectedId))
+                .findFirst();
+        if (selected.isPresent()) {
             report.line(
-                    Cell.of(opened, TextStyle.STRONG),
-                    "  " + one.get().role() + "  " + one.get().state());
-            one.get().details().forEach((name, value) -> report.line("  %-20s %s".formatted(name, value)));
+                    Cell.of(selectedId, TextStyle.STRONG),
+                    "  " + selected.get().role() + "  " + selected.get().state());
+            selected.get().details().forEach((name, value) -> report.line("  %-20s %s".formatted(name, value)));
             return report;
         }
         Table table = Table.of(
@@ -254,27 +258,30 @@ public final class TopCommand extends CtlCommand {
                 Column.right("CACHE HIT"),
                 Column.right("WAL"),
                 Column.right("LAG"));
-        for (NodeActivity pace : paces.nodes()) {
+        for (NodeActivity activity : clusterActivity.nodes()) {
             table.row(
-                    Cell.of(pace.id(), pace.id().equals(paces.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
-                    pace.role(),
-                    Cell.of(pace.state(), StatusReport.style(pace.state())),
-                    pace.operations() == null ? null : Math.round(pace.operations()),
-                    pace.p99Millis() == null
+                    Cell.of(
+                            activity.id(),
+                            activity.id().equals(clusterActivity.leader()) ? TextStyle.STRONG : TextStyle.PLAIN),
+                    activity.role(),
+                    Cell.of(activity.state(), StatusReport.style(activity.state())),
+                    activity.operations() == null ? null : Math.round(activity.operations()),
+                    activity.p99Millis() == null
                             ? null
-                            : Double.isInfinite(pace.p99Millis()) ? ">max" : latency(pace.p99Millis()),
-                    pace.errors() == null ? null : Math.round(pace.errors()),
-                    pace.cacheHitPercent() == null ? null : pace.cacheHitPercent() + "%",
-                    pace.walBytes() == null ? null : HumanSize.of(pace.walBytes()),
-                    pace.lag());
-            report.name(pace.id());
+                            : Double.isInfinite(activity.p99Millis()) ? ">max" : latency(activity.p99Millis()),
+                    activity.errors() == null ? null : Math.round(activity.errors()),
+                    activity.cacheHitPercent() == null ? null : activity.cacheHitPercent() + "%",
+                    activity.walBytes() == null ? null : HumanSize.format(activity.walBytes()),
+                    activity.lag());
+            report.name(activity.id());
         }
-        double all = paces.nodes().stream()
+        double all = clusterActivity.nodes().stream()
                 .map(NodeActivity::operations)
                 .filter(Objects::nonNull)
                 .mapToDouble(Double::doubleValue)
                 .sum();
-        return report.line(Cell.of(paces.cluster(), TextStyle.STRONG), "  " + Math.round(all) + " operations/s")
-                .table(table.sparing("WAL", "CACHE HIT", "ROLE", "LAG", "ERR/S", "P99"));
+        return report.line(
+                        Cell.of(clusterActivity.cluster(), TextStyle.STRONG), "  " + Math.round(all) + " operations/s")
+                .table(table.withOptionalColumns("WAL", "CACHE HIT", "ROLE", "LAG", "ERR/S", "P99"));
     }
 }

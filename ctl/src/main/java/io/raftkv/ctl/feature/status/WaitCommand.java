@@ -44,12 +44,12 @@ public final class WaitCommand extends CtlCommand {
 
     @Override
     protected ExitCode run(Invocation invocation) {
-        Duration timeout = invocation.givenTimeout().orElse(TIMEOUT);
+        Duration timeout = invocation.explicitTimeout().orElse(TIMEOUT);
         Cluster cluster = invocation.cluster();
         ClusterStatus[] last = new ClusterStatus[1];
         try (ProgressBar progress = invocation.output().waiting("waiting for " + condition)) {
-            cluster.patience()
-                    .until(
+            cluster.timeouts()
+                    .awaitCondition(
                             timeout,
                             () -> {
                                 last[0] = cluster.status();
@@ -58,10 +58,10 @@ public final class WaitCommand extends CtlCommand {
                                         : Optional.of(new UnmetCondition(reason(last[0])));
                             },
                             progress::note,
-                            words -> new CtlException(
+                            detail -> new CtlException(
                                     ExitCode.TIMEOUT,
-                                    "condition '" + condition + "' was not met within " + HumanDuration.of(timeout)
-                                            + ": " + words,
+                                    "condition '" + condition + "' was not met within " + HumanDuration.format(timeout)
+                                            + ": " + detail,
                                     "raftkvctl status"));
         }
         invocation.print(StatusReport.health(last[0]));

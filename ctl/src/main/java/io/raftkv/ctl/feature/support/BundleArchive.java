@@ -27,24 +27,24 @@ import java.util.zip.GZIPOutputStream;
 
 /** The archive of a bundle. Only its owner may read it. It gets its name when it is whole; until then, nothing of it stays. */
 final class BundleArchive implements Closeable {
-    private static final String STEM = "raftkv-support-";
+    private static final String NAME_PREFIX = "raftkv-support-";
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final DateTimeFormatter STAMP =
+    private static final DateTimeFormatter TIMESTAMP =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path path;
-    private final Instant made;
-    private final TemporaryDirectory beside;
-    private final Path unfinished;
+    private final Instant createdAt;
+    private final TemporaryDirectory tempDirectory;
+    private final Path tempFile;
 
-    private BundleArchive(Path path, Instant made) throws IOException {
+    private BundleArchive(Path path, Instant createdAt) throws IOException {
         this.path = path;
-        this.made = made;
-        this.beside = TemporaryDirectory.in(path.getParent(), new LocalDisk(), "." + STEM);
+        this.createdAt = createdAt;
+        this.tempDirectory = TemporaryDirectory.createIn(path.getParent(), new LocalDisk(), "." + NAME_PREFIX);
         try {
-            this.unfinished = Files.createTempFile(beside.path(), null, null);
+            this.tempFile = Files.createTempFile(tempDirectory.path(), null, null);
         } catch (IOException e) {
-            beside.close();
+            tempDirectory.close();
             throw e;
         }
     }
@@ -57,7 +57,7 @@ final class BundleArchive implements Closeable {
     static BundleArchive prepare(Path target, String context, Instant now) {
         Path path = target.toAbsolutePath();
         if (Files.isDirectory(path)) {
-            path = path.resolve(STEM + context + "-" + STAMP.format(now) + ".tar.gz");
+            path = path.resolve(NAME_PREFIX + context + "-" + TIMESTAMP.format(now) + ".tar.gz");
         } else if (!path.toString().matches("(?is).*\\.(tar\\.gz|tgz)")) {
             throw new CtlException(
                     ExitCode.USAGE,
@@ -84,7 +84,7 @@ final class BundleArchive implements Closeable {
      */
     long write(Map<String, String> files) {
         try {
-            try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
+            try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE);
                     GZIPOutputStream out = new GZIPOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES)) {
                 writeTar(files, out);
                 out.finish();
@@ -100,7 +100,8 @@ final class BundleArchive implements Closeable {
     private void writeTar(Map<String, String> files, OutputStream out) throws IOException {
         for (Map.Entry<String, String> file : files.entrySet()) {
             byte[] bytes = file.getValue().getBytes(StandardCharsets.UTF_8);
-            out.write(TarHeader.file(STEM + STAMP.format(made) + "/" + file.getKey(), bytes.length, made));
+            out.write(TarHeader.file(
+                    NAME_PREFIX + TIMESTAMP.format(createdAt) + "/" + file.getKey(), bytes.length, createdAt));
             out.write(bytes);
             out.write(new byte[TarHeader.paddingBytes(bytes.length)]);
         }
@@ -110,9 +111,9 @@ final class BundleArchive implements Closeable {
     /** A link never takes the place of a file, not even of one that appears at this very moment. */
     private void publish() throws IOException {
         try {
-            Files.createLink(path, unfinished);
-        } catch (FileSystemException takenOrWithoutLinks) {
-            Files.move(unfinished, path);
+            Files.createLink(path, tempFile);
+        } catch (FileSystemException existsOrUnsupported) {
+            Files.move(tempFile, path);
         }
         new LocalDisk().syncDirectory(path.getParent());
     }
@@ -129,6 +130,6 @@ final class BundleArchive implements Closeable {
 
     @Override
     public void close() throws IOException {
-        beside.close();
+        tempDirectory.close();
     }
 }

@@ -9,7 +9,7 @@ package io.raftkv.ctl.feature.support;
  */
 record BundlePart(String node, String directory, String name, BundlePartSource source) {
 
-    static BundlePart own(String name, BundlePartSource source) {
+    static BundlePart local(String name, BundlePartSource source) {
         return new BundlePart(null, "", name, source);
     }
 

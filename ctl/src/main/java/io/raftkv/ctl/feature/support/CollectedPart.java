@@ -24,10 +24,10 @@ import java.util.concurrent.TimeoutException;
  */
 record CollectedPart(BundlePart part, String text, boolean shortened, Optional<String> problem) {
     /** Each part has a thread of its own, so all that hang cost one deadline together. No part can fail the others. */
-    static List<CollectedPart> all(List<BundlePart> parts, Duration time) {
-        Deadline deadline = Deadline.in(time);
+    static List<CollectedPart> collectAll(List<BundlePart> parts, Duration timeout) {
+        Deadline deadline = Deadline.in(timeout);
         List<CollectionTask> running = parts.stream().map(CollectionTask::start).toList();
-        return running.stream().map(each -> each.await(deadline, time)).toList();
+        return running.stream().map(each -> each.await(deadline, timeout)).toList();
     }
 
     boolean hasFile() {
@@ -36,38 +36,38 @@ record CollectedPart(BundlePart part, String text, boolean shortened, Optional<S
 
     private record CollectionTask(BundlePart part, PartBuffer content, Future<?> end) {
         static CollectionTask start(BundlePart part) {
-            PartBuffer content = new PartBuffer();
+            PartBuffer partBuffer = new PartBuffer();
             FutureTask<?> task = new FutureTask<>(() -> {
-                part.source().writeTo(content);
+                part.source().writeTo(partBuffer);
                 return null;
             });
             DaemonThreads.start("collect " + part.path(), task);
-            return new CollectionTask(part, content, task);
+            return new CollectionTask(part, partBuffer, task);
         }
 
-        CollectedPart await(Deadline deadline, Duration time) {
+        CollectedPart await(Deadline deadline, Duration timeout) {
             try {
-                end.get(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
-                return new CollectedPart(part, content.toString(), content.isShortened(), Optional.empty());
+                end.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
+                return new CollectedPart(part, content.toString(), content.isTruncated(), Optional.empty());
             } catch (ExecutionException e) {
                 return failed(ErrorMessages.of(e.getCause()));
             } catch (TimeoutException e) {
                 end.cancel(true);
-                return failed("not finished within " + HumanDuration.of(time));
+                return failed("not finished within " + HumanDuration.format(timeout));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CtlException(ExitCode.INTERRUPTED, "interrupted; nothing was written", null, e);
             }
         }
 
-        private CollectedPart failed(String why) {
-            String line = why.lines().findFirst().orElse("");
-            String bare = part.node() == null ? line : line.replace(part.node() + ": ", "");
+        private CollectedPart failed(String reason) {
+            String line = reason.lines().findFirst().orElse("");
+            String message = part.node() == null ? line : line.replace(part.node() + ": ", "");
             return new CollectedPart(
                     part,
                     content.toString(),
-                    content.isShortened(),
-                    Optional.of(Redactor.text(HostOutputRedactor.of(bare))));
+                    content.isTruncated(),
+                    Optional.of(Redactor.redactLine(HostOutputRedactor.of(message))));
         }
     }
 }

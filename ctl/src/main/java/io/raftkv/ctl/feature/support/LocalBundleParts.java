@@ -35,7 +35,7 @@ final class LocalBundleParts {
     /** Doctor waits for a silent node several times in a row, and has other work besides. */
     private static final int WAITS_MAX = 9;
 
-    private static final Duration PATIENCE_MIN = Duration.ofSeconds(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Invocation invocation;
     private final Set<String> nodes;
@@ -60,61 +60,61 @@ final class LocalBundleParts {
     }
 
     List<BundlePart> all(Duration deadline) {
-        Duration patience = Collections.max(List.of(PATIENCE_MIN, deadline.dividedBy(WAITS_MAX)));
+        Duration timeout = Collections.max(List.of(MIN_TIMEOUT, deadline.dividedBy(WAITS_MAX)));
         List<BundlePart> parts = new ArrayList<>();
-        parts.add(printed("status.txt", patience, "status"));
-        parts.add(printed("doctor.txt", patience, "doctor"));
+        parts.add(commandOutput("status.txt", timeout, "status"));
+        parts.add(commandOutput("doctor.txt", timeout, "doctor"));
         if (invocation.context().nodes().stream().anyMatch(node -> node.ssh().isPresent())) {
             // One machine that hangs keeps the whole examination from ending.
-            parts.add(printed("doctor-no-hosts.txt", patience, "doctor", "--no-hosts"));
+            parts.add(commandOutput("doctor-no-hosts.txt", timeout, "doctor", "--no-hosts"));
         }
-        parts.add(BundlePart.own("commands.jsonl", this::commands));
-        parts.add(BundlePart.own("operations.jsonl", this::operations));
+        parts.add(BundlePart.local("commands.jsonl", this::commands));
+        parts.add(BundlePart.local("operations.jsonl", this::operations));
         return parts;
     }
 
-    private BundlePart printed(String name, Duration patience, String command, String... options) {
-        return BundlePart.own(name, content -> {
+    private BundlePart commandOutput(String name, Duration timeout, String command, String... options) {
+        return BundlePart.local(name, partBuffer -> {
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             PrintStream stream = new PrintStream(text, true, StandardCharsets.UTF_8);
             Console console = new Console(InputStream.nullInputStream(), stream, stream, false, false, false);
-            invocation.consult(
+            invocation.runReadOnly(
                     invocation.command(command, options),
                     new Output(console, OutputFormat.WIDE, Verbosity.QUIET, false),
-                    patience);
-            content.text(text.toString(StandardCharsets.UTF_8));
+                    timeout);
+            partBuffer.appendText(text.toString(StandardCharsets.UTF_8));
         });
     }
 
     /** The first line of a command is written before its context is known, so the second one decides. */
-    private void commands(PartBuffer content) throws IOException {
+    private void commands(PartBuffer partBuffer) throws IOException {
         List<CommandAuditEntry> entries =
                 new ArrayList<>(UserAuditLog.of(invocation.environment()).since(since));
-        Set<String> elsewhere = entries.stream()
-                .filter(entry -> entry.context() != null && !isHere(entry.context()))
+        Set<String> otherContextIds = entries.stream()
+                .filter(entry -> entry.context() != null && !isCurrentContext(entry.context()))
                 .map(CommandAuditEntry::id)
                 .collect(Collectors.toSet());
         Collections.reverse(entries);
         entries.stream()
-                .filter(entry -> !elsewhere.contains(entry.id()))
-                .forEach(entry -> content.entry(Redactor.command(entry, nodes)));
+                .filter(entry -> !otherContextIds.contains(entry.id()))
+                .forEach(entry -> partBuffer.appendJsonLine(Redactor.redactCommand(entry, nodes)));
     }
 
-    private void operations(PartBuffer content) throws IOException {
+    private void operations(PartBuffer partBuffer) throws IOException {
         List<StoredOperation> all =
                 new ArrayList<>(OperationRunner.store(invocation.environment()).list());
         Collections.reverse(all);
-        all.stream().filter(this::matters).forEach(stored -> content.entry(outline(stored)));
+        all.stream().filter(this::isRelevant).forEach(stored -> partBuffer.appendJsonLine(outline(stored)));
     }
 
-    private boolean matters(StoredOperation stored) {
+    private boolean isRelevant(StoredOperation stored) {
         return stored.operation()
-                .map(known -> isHere(known.begun().context())
-                        && (stored.isUnfinished() || known.lastMillis() >= since.toEpochMilli()))
+                .map(operation -> isCurrentContext(operation.begun().context())
+                        && (stored.isUnfinished() || operation.lastMillis() >= since.toEpochMilli()))
                 .orElse(true);
     }
 
-    private boolean isHere(String context) {
+    private boolean isCurrentContext(String context) {
         return invocation.context().name().equals(context);
     }
 
@@ -137,7 +137,7 @@ final class LocalBundleParts {
     private StepOutline outline(StepState step) {
         return new StepOutline(
                 step.number(),
-                Redactor.step(step.name(), nodes),
+                Redactor.redactStepName(step.name(), nodes),
                 step.progress(),
                 step.beganMillis().map(LocalBundleParts::time).orElse(null),
                 step.endedMillis().map(LocalBundleParts::time).orElse(null));

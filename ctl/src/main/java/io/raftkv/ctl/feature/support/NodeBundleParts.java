@@ -40,14 +40,14 @@ final class NodeBundleParts {
     private static final int DIRECTORY_LENGTH_MAX = 32;
 
     /** The node's clock may be ahead of this one. */
-    private static final Duration AHEAD_MAX = Duration.ofDays(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
     private final Invocation invocation;
     private final ClusterStatus status;
     private final NodeStatus node;
     private final Instant since;
     private final String directory;
-    private NodeHistory allHours;
+    private NodeHistory hourlyHistory;
 
     private record ServiceState(String state, Long pid, String detail) {}
 
@@ -61,20 +61,20 @@ final class NodeBundleParts {
     }
 
     static List<BundlePart> of(Invocation invocation, ClusterStatus status, Instant since) {
-        Set<String> taken = new HashSet<>();
+        Set<String> usedNames = new HashSet<>();
         List<BundlePart> parts = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
-            parts.addAll(new NodeBundleParts(invocation, status, node, since, directory(node.id(), taken)).all());
+            parts.addAll(new NodeBundleParts(invocation, status, node, since, directory(node.id(), usedNames)).all());
         }
         return parts;
     }
 
     /** An id may be any text, and a node that never answered is known by its URL. */
-    static String directory(String id, Set<String> taken) {
+    static String directory(String id, Set<String> usedNames) {
         String plain = id.replaceAll("[^A-Za-z0-9._-]+|^[.-]", "_");
         String stem = plain.substring(0, Math.min(plain.length(), DIRECTORY_LENGTH_MAX));
         String name = stem;
-        for (int number = 2; !taken.add(name); number++) {
+        for (int number = 2; !usedNames.add(name); number++) {
             name = stem + "-" + number;
         }
         return "nodes/" + name + "/";
@@ -82,19 +82,21 @@ final class NodeBundleParts {
 
     private List<BundlePart> all() {
         return List.of(
-                part("version.json", content -> content.document(ask(AgentClient::version))),
-                part("health.json", content -> content.document(ask(AgentClient::health))),
-                part("stats.json", content -> content.document(ask(AgentClient::stats))),
-                part("config.json", content -> content.document(Redactor.settings(settings()))),
-                part("metrics.txt", content -> content.text(ask(AgentClient::metrics))),
+                part("version.json", partBuffer -> partBuffer.appendJson(query(AgentClient::version))),
+                part("health.json", partBuffer -> partBuffer.appendJson(query(AgentClient::health))),
+                part("stats.json", partBuffer -> partBuffer.appendJson(query(AgentClient::stats))),
+                part("config.json", partBuffer -> partBuffer.appendJson(Redactor.redactSettings(settings()))),
+                part("metrics.txt", partBuffer -> partBuffer.appendText(query(AgentClient::metrics))),
                 part(
                         "threads.txt",
-                        content ->
-                                content.text(ask(AgentClient::threads, "thread dumps require version 1.2 or later"))),
+                        partBuffer -> partBuffer.appendText(
+                                query(AgentClient::threads, "thread dumps require version 1.2 or later"))),
                 part("audit.jsonl", this::audit),
-                part("events.jsonl", content -> allHours().events().forEach(content::entry)),
-                part("minutes.csv", content -> table(recall(HistoryResolution.MINUTE, since), content)),
-                part("hours.csv", content -> table(allHours(), content)),
+                part("events.jsonl", partBuffer -> hourlyHistory().events().forEach(partBuffer::appendJsonLine)),
+                part(
+                        "minutes.csv",
+                        partBuffer -> writeCsv(requireHistory(HistoryResolution.MINUTE, since), partBuffer)),
+                part("hours.csv", partBuffer -> writeCsv(hourlyHistory(), partBuffer)),
                 part("service.json", this::serviceState),
                 part("agent.log", this::log));
     }
@@ -103,87 +105,91 @@ final class NodeBundleParts {
         return new BundlePart(node.id(), directory, name, source);
     }
 
-    private <T> T ask(Function<AgentClient, T> question) {
-        return ask(question, "not supported by this agent version");
+    private <T> T query(Function<AgentClient, T> request) {
+        return query(request, "not supported by this agent version");
     }
 
     /** Also asks a node that counts as down: one that is merely slow has the most to tell. */
-    private <T> T ask(Function<AgentClient, T> question, String withoutRoute) {
+    private <T> T query(Function<AgentClient, T> request, String unsupportedMessage) {
         if (node.http() == null) {
             throw missing("the node's address is unknown");
         }
         try {
-            return question.apply(invocation.agentOf(status, node));
-        } catch (AgentException refusal) {
-            throw missing(refusal.errorCode() == ErrorCode.UNKNOWN_PATH ? withoutRoute : words(refusal));
+            return request.apply(invocation.agentOf(status, node));
+        } catch (AgentException error) {
+            throw missing(error.errorCode() == ErrorCode.UNKNOWN_PATH ? unsupportedMessage : describe(error));
         } catch (CtlException e) {
-            throw RequestSender.isSilence(e)
-                    ? missing("no response within " + HumanDuration.of(invocation.timeout()))
+            throw RequestSender.isResponseTimeout(e)
+                    ? missing("no response within " + HumanDuration.format(invocation.timeout()))
                     : e;
         }
     }
 
-    private static String words(AgentException refusal) {
-        return refusal.exitCode() == ExitCode.ACCESS_DENIED
-                ? "access was denied (" + refusal.code() + "); use an administrator's token"
-                : "the agent returned " + refusal.code();
+    private static String describe(AgentException error) {
+        return error.exitCode() == ExitCode.ACCESS_DENIED
+                ? "access was denied (" + error.code() + "); use an administrator's token"
+                : "the agent returned " + error.code();
     }
 
     /** Of a node that is down, what its next start would use. */
     private ConfigResponse settings() {
-        return (node.isUp() ? Optional.<ConfigResponse>empty() : settingsOnMachine())
-                .orElseGet(() -> ask(AgentClient::config));
+        return (node.isUp() ? Optional.<ConfigResponse>empty() : settingsOnHost())
+                .orElseGet(() -> query(AgentClient::config));
     }
 
-    private Optional<ConfigResponse> settingsOnMachine() {
+    private Optional<ConfigResponse> settingsOnHost() {
         try {
             HostService service = service();
             return service.software()
-                    .settings(service.settingsDirectory().resolve("config.yaml").toString());
-        } catch (CtlException outOfReach) {
+                    .settings(service.configDirectory().resolve("config.yaml").toString());
+        } catch (CtlException unreachable) {
             return Optional.empty();
         }
     }
 
-    private void audit(PartBuffer content) {
-        List<AuditEntry> newestFirst = ask(agent -> NodeAuditLogReader.read(agent, since, AUDIT_ENTRIES_MAX));
+    private void audit(PartBuffer partBuffer) {
+        List<AuditEntry> newestFirst = query(agent -> NodeAuditLogReader.read(agent, since, AUDIT_ENTRIES_MAX));
         if (newestFirst.size() == AUDIT_ENTRIES_MAX) {
-            content.shorten();
+            partBuffer.markTruncated();
         }
         for (int i = newestFirst.size() - 1; i >= 0; i--) {
-            content.entry(Redactor.request(newestFirst.get(i)));
+            partBuffer.appendJsonLine(Redactor.redactRequest(newestFirst.get(i)));
         }
     }
 
     /** Whatever {@link #since} says: the usual days are what an unusual one is compared with. */
-    private synchronized NodeHistory allHours() {
-        if (allHours == null) {
-            allHours = past(HistoryResolution.HOUR, Instant.EPOCH);
+    private synchronized NodeHistory hourlyHistory() {
+        if (hourlyHistory == null) {
+            hourlyHistory = history(HistoryResolution.HOUR, Instant.EPOCH);
         }
-        return told(allHours);
+        return requireAvailable(hourlyHistory);
     }
 
-    private NodeHistory recall(HistoryResolution step, Instant from) {
-        return told(past(step, from));
+    private NodeHistory requireHistory(HistoryResolution historyResolution, Instant from) {
+        return requireAvailable(history(historyResolution, from));
     }
 
-    private NodeHistory past(HistoryResolution step, Instant from) {
+    private NodeHistory history(HistoryResolution historyResolution, Instant from) {
         return invocation
                 .history(status, true)
-                .of(node, new NodeHistoryQuery(step, from, Instant.now().plus(AHEAD_MAX)));
+                .fetch(
+                        node,
+                        new NodeHistoryQuery(
+                                historyResolution, from, Instant.now().plus(MAX_CLOCK_SKEW)));
     }
 
-    private static NodeHistory told(NodeHistory past) {
-        if (past.missing().isPresent()) {
-            throw missing(past.missing().get());
+    private static NodeHistory requireAvailable(NodeHistory history) {
+        if (history.missing().isPresent()) {
+            throw missing(history.missing().get());
         }
-        return past;
+        return history;
     }
 
-    private static void table(NodeHistory past, PartBuffer content) {
-        content.text(row("time", HistoryMetric::toString));
-        for (HistorySample sample : past.samples()) {
-            content.text(row(sample.time().toString(), measure -> Long.toString(sample.get(measure))));
+    private static void writeCsv(NodeHistory history, PartBuffer partBuffer) {
+        partBuffer.appendText(row("time", HistoryMetric::toString));
+        for (HistorySample sample : history.samples()) {
+            partBuffer.appendText(
+                    row(sample.time().toString(), historyMetric -> Long.toString(sample.get(historyMetric))));
         }
     }
 
@@ -191,20 +197,21 @@ final class NodeBundleParts {
         return Arrays.stream(HistoryMetric.values()).map(cell).collect(Collectors.joining(",", first + ",", ""));
     }
 
-    private void serviceState(PartBuffer content) {
-        ServiceStatus found = service().status();
-        content.document(new ServiceState(found.state().word(), found.pid().orElse(null), found.detail()));
+    private void serviceState(PartBuffer partBuffer) {
+        ServiceStatus serviceStatus = service().status();
+        partBuffer.appendJson(new ServiceState(
+                serviceStatus.state().label(), serviceStatus.pid().orElse(null), serviceStatus.detail()));
     }
 
-    private void log(PartBuffer content) {
+    private void log(PartBuffer partBuffer) {
         HostService service = service();
         AtomicInteger lines = new AtomicInteger();
         service.log(new LogQuery(Optional.of(Duration.between(since, Instant.now())), LOG_LINES_MAX, false), line -> {
             lines.incrementAndGet();
-            content.text(line);
+            partBuffer.appendText(line);
         });
         if (lines.get() >= LOG_LINES_MAX) {
-            content.shorten();
+            partBuffer.markTruncated();
         }
     }
 
@@ -218,7 +225,7 @@ final class NodeBundleParts {
                                 "the node is not in the context's inventory; see raftkvctl runbook show hosts")));
     }
 
-    private static CtlException missing(String why) {
-        return new CtlException(ExitCode.PARTIAL, why);
+    private static CtlException missing(String reason) {
+        return new CtlException(ExitCode.PARTIAL, reason);
     }
 }

@@ -17,24 +17,24 @@ final class PartBuffer {
 
     private final Deque<byte[]> lines = new ArrayDeque<>();
     private int sizeBytes;
-    private boolean shortened;
+    private boolean truncated;
 
-    void text(String text) {
-        text.lines().forEach(line -> add(TerminalEscaper.ofMessage(Redactor.text(line))));
+    void appendText(String appendText) {
+        appendText.lines().forEach(line -> add(TerminalEscaper.escapeMessage(Redactor.redactLine(line))));
     }
 
     /** As JSON, for a file that has nothing else. */
-    void document(Object value) {
-        add(masked(value).toPrettyString());
+    void appendJson(Object value) {
+        add(redact(value).toPrettyString());
     }
 
     /** As JSON on one line. */
-    void entry(Object value) {
-        add(Json.text(masked(value)));
+    void appendJsonLine(Object value) {
+        add(Json.text(redact(value)));
     }
 
-    private static JsonNode masked(Object value) {
-        return Redactor.texts(Json.mapper().valueToTree(value));
+    private static JsonNode redact(Object value) {
+        return Redactor.redactJson(Json.mapper().valueToTree(value));
     }
 
     private synchronized void add(String line) {
@@ -43,17 +43,17 @@ final class PartBuffer {
         sizeBytes += bytes.length;
         while (sizeBytes > BYTES_MAX) {
             sizeBytes -= lines.remove().length;
-            shortened = true;
+            truncated = true;
         }
     }
 
     /** The source has older lines than those that it gives. */
-    synchronized void shorten() {
-        shortened = true;
+    synchronized void markTruncated() {
+        truncated = true;
     }
 
-    synchronized boolean isShortened() {
-        return shortened;
+    synchronized boolean isTruncated() {
+        return truncated;
     }
 
     @Override

@@ -36,12 +36,12 @@ final class Redactor {
             "(?s)(lease given lease=\\d+ |audit line=| is changing the cluster: | and is not finished: ).*");
 
     /** An agent that refuses a token says which prefixes it has rights to. */
-    private static final Pattern RIGHTS = Pattern.compile("(?s)(the token's role is |this token may ).*");
+    private static final Pattern PERMISSIONS = Pattern.compile("(?s)(the token's role is |this token may ).*");
 
     private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^\\s/]{1,512}@");
 
     /** Commands whose arguments never name a key, a prefix or a lock. */
-    private static final Set<String> WITHOUT_KEYS = Set.of(
+    private static final Set<String> COMMANDS_WITHOUT_KEYS = Set.of(
             "access",
             "auth",
             "backup",
@@ -91,42 +91,42 @@ final class Redactor {
             "upgrade");
 
     /** An option, a small amount, or a setting that tunes. */
-    private static final Pattern HARMLESS_ARGUMENT = Pattern.compile("--[a-z-]+|\\d{1,6}[a-zA-Z]{0,3}"
+    private static final Pattern SAFE_ARGUMENT = Pattern.compile("--[a-z-]+|\\d{1,6}[a-zA-Z]{0,3}"
             + "|(wal|cache|storage|limits|log|watch)\\.[a-z_]+=(\\d{1,12}[a-zA-Z]{0,3}|true|false|auto)");
 
     private static final Pattern PLAIN_WORD = Pattern.compile("([a-z']{1,20}|CA|TLS|\\d{1,3})");
 
-    private static final Set<String> HARMLESS_TARGETS = Set.of(
+    private static final Set<String> SAFE_TARGETS = Set.of(
             "node_id", "addr", "http", "nonvoter", "auto", "take_over", "ttl_ms", "level", "logger", "first_use");
 
-    private static final Set<String> HARMLESS_OF_AUTH =
+    private static final Set<String> SAFE_AUTH_SETTINGS =
             Set.of("auth.enabled", "auth.anonymous", "auth.public_stats", "auth.public_metrics");
 
     private Redactor() {}
 
     /** For what our own programs have written. */
-    static String text(String line) {
+    static String redactLine(String line) {
         String safe = line;
-        for (Pattern untilTheEnd : List.of(REQUEST, PURPOSE, RIGHTS)) {
-            safe = untilTheEnd.matcher(safe).replaceFirst("$1" + MASK);
+        for (Pattern pattern : List.of(REQUEST, PURPOSE, PERMISSIONS)) {
+            safe = pattern.matcher(safe).replaceFirst("$1" + MASK);
         }
         return LOGIN_IN_URL.matcher(safe).replaceAll("://" + MASK + "@");
     }
 
     /** The same for each text in {@code json}, which is changed. */
-    static JsonNode texts(JsonNode json) {
+    static JsonNode redactJson(JsonNode json) {
         if (json instanceof ObjectNode object) {
-            object.properties().forEach(field -> field.setValue(texts(field.getValue())));
+            object.properties().forEach(field -> field.setValue(redactJson(field.getValue())));
         } else if (json instanceof ArrayNode array) {
             for (int i = 0; i < array.size(); i++) {
-                array.set(i, texts(array.get(i)));
+                array.set(i, redactJson(array.get(i)));
             }
         }
-        return json.isTextual() ? TextNode.valueOf(text(json.asText())) : json;
+        return json.isTextual() ? TextNode.valueOf(redactLine(json.asText())) : json;
     }
 
     /** An agent gives a few bits of a digest for a secret. Not even those stay. */
-    static ConfigResponse settings(ConfigResponse config) {
+    static ConfigResponse redactSettings(ConfigResponse config) {
         return new ConfigResponse(
                 config.nodeId(),
                 config.file(),
@@ -137,48 +137,48 @@ final class Redactor {
     private static ReportedSetting setting(ReportedSetting setting) {
         boolean secret = setting.value() != null
                 && (setting.value().startsWith(MASK)
-                        || (setting.key().startsWith("auth.") && !HARMLESS_OF_AUTH.contains(setting.key())));
+                        || (setting.key().startsWith("auth.") && !SAFE_AUTH_SETTINGS.contains(setting.key())));
         return secret
                 ? new ReportedSetting(setting.key(), MASK, setting.source(), setting.origin(), setting.perNode())
                 : setting;
     }
 
     /** A line of an agent's audit trail. */
-    static JsonNode request(AuditEntry entry) {
+    static JsonNode redactRequest(AuditEntry entry) {
         ObjectNode json = Json.mapper().valueToTree(entry);
         if (json.get("target") instanceof ObjectNode target) {
             target.properties().stream()
-                    .filter(field -> !HARMLESS_TARGETS.contains(field.getKey()))
+                    .filter(field -> !SAFE_TARGETS.contains(field.getKey()))
                     .forEach(field -> field.setValue(TextNode.valueOf(MASK)));
         }
         return json;
     }
 
     /** A line of a user's audit trail. */
-    static JsonNode command(CommandAuditEntry entry, Set<String> nodes) {
+    static JsonNode redactCommand(CommandAuditEntry entry, Set<String> nodes) {
         ObjectNode json = Json.mapper().valueToTree(entry);
-        return json.set("argv", Json.mapper().valueToTree(arguments(entry.argv(), nodes)));
+        return json.set("argv", Json.mapper().valueToTree(redactArguments(entry.argv(), nodes)));
     }
 
     /** Of a command that may name keys, only its own name stays: a key can look like a number, a node or an option. */
-    static List<String> arguments(List<String> words, Set<String> nodes) {
-        int named = Math.min(1, words.size());
-        while (named < words.size() && GROUPS.contains(String.join(" ", words.subList(0, named)))) {
-            named++;
+    static List<String> redactArguments(List<String> args, Set<String> nodes) {
+        int nameLength = Math.min(1, args.size());
+        while (nameLength < args.size() && GROUPS.contains(String.join(" ", args.subList(0, nameLength)))) {
+            nameLength++;
         }
-        List<String> safe = new ArrayList<>(words.subList(0, named));
-        boolean withoutKeys =
-                safe.equals(List.of("restore", "run")) || (named > 0 && WITHOUT_KEYS.contains(safe.get(0)));
-        for (String word : words.subList(named, words.size())) {
+        List<String> safe = new ArrayList<>(args.subList(0, nameLength));
+        boolean withoutKeys = safe.equals(List.of("restore", "run"))
+                || (nameLength > 0 && COMMANDS_WITHOUT_KEYS.contains(safe.get(0)));
+        for (String word : args.subList(nameLength, args.size())) {
             boolean harmless =
-                    nodes.contains(word) || HARMLESS_ARGUMENT.matcher(word).matches();
+                    nodes.contains(word) || SAFE_ARGUMENT.matcher(word).matches();
             safe.add(withoutKeys && harmless ? word : MASK);
         }
         return safe;
     }
 
     /** The name of a step of an operation, without files, addresses and settings. No operation is about single keys. */
-    static String step(String name, Set<String> nodes) {
+    static String redactStepName(String name, Set<String> nodes) {
         return Arrays.stream(name.split(" "))
                 .map(word -> {
                     String bare = word.replaceFirst("[:,;]$", "");

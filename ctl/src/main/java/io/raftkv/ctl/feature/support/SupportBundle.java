@@ -17,16 +17,16 @@ import java.util.stream.Collectors;
 record SupportBundle(String context, Instant made, Instant since, List<CollectedPart> parts) {
     private static final int INDENT = "MISSING  ".length();
 
-    private static final List<String> LEFT_OUT = List.of(
+    private static final List<String> EXCLUDED = List.of(
             "keys, values, prefixes and lock names",
             "secrets, tokens and their permissions, certificates and private keys",
             "environment variables, the context file, and this user's activity in other contexts",
             "command and request arguments, which are replaced with *** unless they are known to be safe",
             "titles, parameters and error messages of operations");
 
-    private static final String STILL_NAMED = "host names, addresses, paths, user names and token names";
+    private static final String NOT_REDACTED = "host names, addresses, paths, user names and token names";
 
-    private static final String GUIDE = """
+    private static final String FILE_DESCRIPTIONS = """
             status.txt, doctor.txt    output of the status and doctor commands
             commands.jsonl            this user's audit log
             operations.jsonl          this user's operations, step by step
@@ -41,7 +41,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
 
     /** @param node {@code null} for what belongs to none */
     private record MissingFiles(String node, List<String> files, String reason) {
-        String words() {
+        String describe() {
             return (node == null ? "" : node + ": ") + String.join(", ", files) + ": " + reason;
         }
     }
@@ -57,7 +57,7 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
             List<String> leftOut) {}
 
     boolean isComplete() {
-        return gaps().isEmpty();
+        return missingFiles().isEmpty();
     }
 
     /** By their paths, in the order of the archive. */
@@ -70,14 +70,14 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
     }
 
     /** What is missing of one node for one reason is one gap. */
-    private List<MissingFiles> gaps() {
+    private List<MissingFiles> missingFiles() {
         Map<Cause, List<String>> files = new LinkedHashMap<>();
         for (CollectedPart each : parts) {
             each.problem()
-                    .ifPresent(
-                            why -> files.computeIfAbsent(new Cause(each.part().node(), why), cause -> new ArrayList<>())
-                                    .add((each.hasFile() ? "the end of " : "")
-                                            + each.part().name()));
+                    .ifPresent(reason -> files.computeIfAbsent(
+                                    new Cause(each.part().node(), reason), cause -> new ArrayList<>())
+                            .add((each.hasFile() ? "the end of " : "")
+                                    + each.part().name()));
         }
         return files.entrySet().stream()
                 .map(gap -> new MissingFiles(
@@ -85,26 +85,28 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
                 .toList();
     }
 
-    private List<String> shortened() {
+    private List<String> truncatedPaths() {
         return paths(parts.stream().filter(CollectedPart::shortened).toList());
     }
 
-    private List<String> present() {
+    private List<String> includedPaths() {
         return paths(parts.stream().filter(CollectedPart::hasFile).toList());
     }
 
-    private static List<String> paths(List<CollectedPart> some) {
-        return some.stream().map(each -> each.part().path()).toList();
+    private static List<String> paths(List<CollectedPart> selected) {
+        return selected.stream().map(each -> each.part().path()).toList();
     }
 
     private String readme() {
         return "RaftKV support bundle for " + context + "\nCreated at " + made + " with version "
                 + CtlVersion.text() + " of raftkvctl, on Java " + Runtime.version()
                 + ".\nLogs, audit logs and per-minute metrics start at " + since + ".\n"
-                + section("Missing", gaps().stream().map(MissingFiles::words).toList())
-                + section("Truncated to the newest lines", shortened()) + section("Excluded", LEFT_OUT)
-                + section("Not redacted", List.of(STILL_NAMED))
-                + section("File descriptions", GUIDE.lines().toList()) + section("Files", present());
+                + section(
+                        "Missing",
+                        missingFiles().stream().map(MissingFiles::describe).toList())
+                + section("Truncated to the newest lines", truncatedPaths()) + section("Excluded", EXCLUDED)
+                + section("Not redacted", List.of(NOT_REDACTED))
+                + section("File descriptions", FILE_DESCRIPTIONS.lines().toList()) + section("Files", includedPaths());
     }
 
     private static String section(String heading, List<String> lines) {
@@ -117,17 +119,26 @@ record SupportBundle(String context, Instant made, Instant since, List<Collected
     CommandReport report(Path file, long sizeBytes) {
         CommandReport report = CommandReport.of(
                         "SupportBundle",
-                        new Summary(file.toString(), sizeBytes, present(), gaps(), shortened(), LEFT_OUT))
+                        new Summary(
+                                file.toString(),
+                                sizeBytes,
+                                includedPaths(),
+                                missingFiles(),
+                                truncatedPaths(),
+                                EXCLUDED))
                 .name(file.toString())
                 .line(
                         Cell.of(file, TextStyle.STRONG),
-                        "  " + HumanSize.of(sizeBytes),
-                        "  " + present().size() + " of " + parts.size() + " parts");
-        gaps().forEach(gap -> report.sentence(INDENT, Cell.of("MISSING  ", TextStyle.WARNING), gap.words()));
-        if (!shortened().isEmpty()) {
-            report.sentence(INDENT, "NOTE     truncated to the newest lines: " + String.join(", ", shortened()));
+                        "  " + HumanSize.format(sizeBytes),
+                        "  " + includedPaths().size() + " of " + parts.size() + " parts");
+        missingFiles()
+                .forEach(missingFiles ->
+                        report.wrappedLine(INDENT, Cell.of("MISSING  ", TextStyle.WARNING), missingFiles.describe()));
+        if (!truncatedPaths().isEmpty()) {
+            report.wrappedLine(
+                    INDENT, "NOTE     truncated to the newest lines: " + String.join(", ", truncatedPaths()));
         }
-        return report.sentence(0, "Excluded: keys, values, prefixes, lock names and secrets.")
-                .sentence(0, "Not redacted: " + STILL_NAMED + ". See README.txt in the archive for details.");
+        return report.wrappedLine(0, "Excluded: keys, values, prefixes, lock names and secrets.")
+                .wrappedLine(0, "Not redacted: " + NOT_REDACTED + ". See README.txt in the archive for details.");
     }
 }

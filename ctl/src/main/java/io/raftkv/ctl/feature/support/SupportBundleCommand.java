@@ -48,7 +48,7 @@ final class SupportBundleCommand extends CtlCommand {
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "7d",
-            description = "Include logs, audit logs and per-minute metrics since this time: " + TimeRange.FORMS
+            description = "Include logs, audit logs and per-minute metrics since this time: " + TimeRange.FORMATS_HELP
                     + " (default: 7d).")
     private String since;
 
@@ -57,7 +57,7 @@ final class SupportBundleCommand extends CtlCommand {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         Instant from = TimeRange.parse(since, null, Duration.ZERO, now, ZoneId.systemDefault())
                 .since();
-        Duration deadline = invocation.givenTimeout().orElse(DEADLINE);
+        Duration deadline = invocation.explicitTimeout().orElse(DEADLINE);
         String context = invocation.context().name();
         try (BundleArchive file = BundleArchive.prepare(target == null ? Path.of("") : target, context, now)) {
             SupportBundle bundle = new SupportBundle(context, now, from, collect(invocation, from, deadline));
@@ -68,13 +68,13 @@ final class SupportBundleCommand extends CtlCommand {
 
     private static List<CollectedPart> collect(Invocation invocation, Instant since, Duration deadline) {
         try (InterruptHook ignored =
-                InterruptHook.tell(invocation.output(), () -> "interrupted; nothing was written")) {
-            invocation.say("collecting from " + invocation.context().name() + "; parts that take longer than "
-                    + HumanDuration.of(deadline) + " are skipped");
-            ClusterStatus status = invocation.survey().take();
+                InterruptHook.withMessage(invocation.output(), () -> "interrupted; nothing was written")) {
+            invocation.info("collecting from " + invocation.context().name() + "; parts that take longer than "
+                    + HumanDuration.format(deadline) + " are skipped");
+            ClusterStatus status = invocation.survey().collect();
             List<BundlePart> parts = new ArrayList<>(new LocalBundleParts(invocation, status, since).all(deadline));
             parts.addAll(NodeBundleParts.of(invocation, status, since));
-            return CollectedPart.all(parts, deadline);
+            return CollectedPart.collectAll(parts, deadline);
         }
     }
 }

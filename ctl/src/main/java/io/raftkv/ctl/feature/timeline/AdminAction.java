@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** One thing that somebody did, with the requests, restarts and hand-overs that it consisted of. */
 final class AdminAction {
-    static final String TAKE_LEASE = "POST /admin/lease";
+    static final String ACQUIRE_LEASE = "POST /admin/lease";
     static final String RELEASE_LEASE = "DELETE /admin/lease";
     static final String BACKUP = "GET /admin/backup";
 
@@ -26,9 +26,9 @@ final class AdminAction {
     private static final String DRAIN = "POST /admin/drain";
 
     /** Between an answer and the event that it caused, and for what is left of the clocks' differences. */
-    private static final Duration SLACK = Duration.ofSeconds(2);
+    private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
-    private static final int REFUSED = 400;
+    private static final int FIRST_ERROR_STATUS = 400;
 
     /** Commands and requests that schedules repeat. */
     private static final Set<String> ROUTINE = Set.of("backup", "snapshot", BACKUP, "POST /admin/snapshot");
@@ -46,42 +46,43 @@ final class AdminAction {
             Map.entry("PUT /admin/tokens", "token rotate"),
             Map.entry("DELETE /admin/tokens", "token revoke"),
             Map.entry("PUT /admin/log-level", "log level"),
-            Map.entry(TAKE_LEASE, "acquire the lease"),
+            Map.entry(ACQUIRE_LEASE, "acquire the lease"),
             Map.entry("PUT /admin/lease", "renew the lease"),
             Map.entry(RELEASE_LEASE, "release the lease"));
 
     private final Instant since;
-    private final String who;
+    private final String actor;
     private final String name;
-    private final String what;
+    private final String description;
     private final String operation;
     private final boolean routine;
     private final List<Outage> restarts = new ArrayList<>();
-    private final List<LeadershipChange> handOvers = new ArrayList<>();
+    private final List<LeadershipChange> transfers = new ArrayList<>();
     private Instant until;
-    private boolean steers;
+    private boolean isDisruptive;
 
     /** How it went wrong; {@code null} if it did not. */
-    private String trouble;
+    private String failure;
 
-    private AdminAction(Instant since, String who, String name, String what, String operation, boolean routine) {
+    private AdminAction(
+            Instant since, String actor, String name, String description, String operation, boolean routine) {
         this.since = since;
         this.until = since;
-        this.who = who;
+        this.actor = actor;
         this.name = name;
-        this.what = what;
+        this.description = description;
         this.operation = operation;
         this.routine = routine;
-        this.steers = operation != null;
+        this.isDisruptive = operation != null;
     }
 
     /** @param command the line of its end; that of its start if it has no end */
     static AdminAction of(CommandAuditEntry command, Optional<StoredOperation> journal) {
         Instant written = Instant.parse(command.time());
-        List<String> words =
+        List<String> args =
                 command.argv().stream().filter(word -> !word.equals("--yes")).toList();
         String name =
-                words.stream().limit(2).takeWhile(word -> !word.startsWith("-")).collect(Collectors.joining(" "));
+                args.stream().limit(2).takeWhile(word -> !word.startsWith("-")).collect(Collectors.joining(" "));
         AdminAction action = new AdminAction(
                 written.minusMillis(Objects.requireNonNullElse(command.durationMillis(), 0L)),
                 Objects.requireNonNullElse(
@@ -89,18 +90,18 @@ final class AdminAction {
                                 command.operator().user()) + "@"
                         + command.operator().host(),
                 name,
-                String.join(" ", words),
+                String.join(" ", args),
                 journal.map(StoredOperation::id).orElse(command.operation()),
                 ROUTINE.contains(name.split(" ", 2)[0]));
         action.until = written;
         if (command.exitCode() == null) {
             boolean running = journal.filter(stored -> stored.state() == OperationState.RUNNING)
                     .isPresent();
-            action.trouble = running ? "still running" : "did not finish";
+            action.failure = running ? "still running" : "did not finish";
             journal.flatMap(StoredOperation::operation)
                     .ifPresent(known -> action.last(Instant.ofEpochMilli(known.lastMillis())));
         } else if (command.exitCode() != 0) {
-            action.trouble = "failed with exit code " + command.exitCode();
+            action.failure = "failed with exit code " + command.exitCode();
         }
         return action;
     }
@@ -108,21 +109,21 @@ final class AdminAction {
     /**
      * Of somebody else, or by another program: all that is known of it are its requests.
      *
-     * @param whole whether it stands for the requests that follow, too, and so is named after what its lease is for
+     * @param grouped whether it stands for the requests that follow, too, and so is named after what its lease is for
      */
-    static AdminAction of(AuditEntry first, Instant time, boolean whole) {
+    static AdminAction of(AuditEntry first, Instant time, boolean grouped) {
         Map<String, String> target = Objects.requireNonNullElse(first.target(), Map.of());
         String name = REQUESTS.getOrDefault(first.action(), first.action());
-        String what = name + subject(first, target);
-        if (whole && first.action().equals(TAKE_LEASE) && target.containsKey("operation")) {
-            what = target.get("operation").replace(" (operation " + first.operation() + ")", "");
-            name = what;
+        String description = name + subject(first, target);
+        if (grouped && first.action().equals(ACQUIRE_LEASE) && target.containsKey("operation")) {
+            description = target.get("operation").replace(" (operation " + first.operation() + ")", "");
+            name = description;
         }
         AdminAction action = new AdminAction(
                 time.minusMillis((long) first.durationMillis()),
-                who(first),
+                actor(first),
                 name,
-                what,
+                description,
                 first.operation(),
                 ROUTINE.contains(first.action()));
         action.continueWith(first, time);
@@ -140,7 +141,7 @@ final class AdminAction {
     }
 
     /** A token proves the name; the operator is only what the caller claims. */
-    static String who(AuditEntry request) {
+    static String actor(AuditEntry request) {
         if (request.principal() != null && !request.principal().equals("anonymous")) {
             return request.principal() + (request.operator() == null ? "" : " (" + request.operator() + ")");
         }
@@ -150,7 +151,7 @@ final class AdminAction {
 
     /** A request of a command that has told its own end. */
     void include(AuditEntry request) {
-        steers |= request.action().equals(TRANSFER) || request.action().equals(DRAIN);
+        isDisruptive |= request.action().equals(TRANSFER) || request.action().equals(DRAIN);
     }
 
     /** A request that is all that tells how far this got: the last one that is no end of a lease decides. */
@@ -159,7 +160,7 @@ final class AdminAction {
         last(time);
         if (!request.action().equals(RELEASE_LEASE) || name.equals(REQUESTS.get(RELEASE_LEASE))) {
             String code = Objects.requireNonNullElse(request.code(), "HTTP " + request.status());
-            trouble = request.status() < REFUSED ? null : "failed with " + code;
+            failure = request.status() < FIRST_ERROR_STATUS ? null : "failed with " + code;
         }
     }
 
@@ -184,42 +185,44 @@ final class AdminAction {
     }
 
     /** Whether it is of a kind that restarts nodes or moves the leadership. */
-    boolean steers() {
-        return steers;
+    boolean isDisruptive() {
+        return isDisruptive;
     }
 
     boolean covers(Instant time) {
-        return time != null && !time.isBefore(since.minus(SLACK)) && !time.isAfter(until.plus(SLACK));
+        return time != null && !time.isBefore(since.minus(TOLERANCE)) && !time.isAfter(until.plus(TOLERANCE));
     }
 
-    void explain(Outage restart) {
+    void addEffect(Outage restart) {
         restarts.add(restart);
     }
 
-    void explain(LeadershipChange handOver) {
-        handOvers.add(handOver);
+    void addEffect(LeadershipChange transfer) {
+        transfers.add(transfer);
     }
 
     TimelineEntry entry() {
-        TimelineSeverity weight = trouble != null
+        TimelineSeverity timelineSeverity = failure != null
                 ? TimelineSeverity.WARNING
                 : routine ? TimelineSeverity.ROUTINE : TimelineSeverity.NOTICE;
-        String ending = trouble == null ? "" : ", " + trouble;
-        TimelineEntry entry = TimelineEntry.at(since, TimelineCategory.ACTION, weight, null, who + ": " + name + ending)
-                .saying(who + ": " + what + (operation == null ? "" : " (operation " + operation + ")") + ending)
-                .lasting(until);
-        Map<String, Set<String>> nodesByNews = new LinkedHashMap<>();
+        String outcome = failure == null ? "" : ", " + failure;
+        TimelineEntry entry = TimelineEntry.at(
+                        since, TimelineCategory.ACTION, timelineSeverity, null, actor + ": " + name + outcome)
+                .withText(actor + ": " + description + (operation == null ? "" : " (operation " + operation + ")")
+                        + outcome)
+                .withEnd(until);
+        Map<String, Set<String>> nodesByChange = new LinkedHashMap<>();
         String verb = restarts.stream().anyMatch(Outage::wasRunning) ? "restarted " : "started ";
-        restarts.forEach(restart -> nodesByNews
-                .computeIfAbsent(restart.news(), news -> new LinkedHashSet<>())
+        restarts.forEach(restart -> nodesByChange
+                .computeIfAbsent(restart.describeStart(), news -> new LinkedHashSet<>())
                 .add(restart.node()));
-        for (Map.Entry<String, Set<String>> alike : nodesByNews.entrySet()) {
-            entry = entry.adding("; " + verb + String.join(", ", alike.getValue()) + alike.getKey());
+        for (Map.Entry<String, Set<String>> group : nodesByChange.entrySet()) {
+            entry = entry.append("; " + verb + String.join(", ", group.getValue()) + group.getKey());
         }
-        if (!handOvers.isEmpty()) {
-            LeadershipChange last = handOvers.get(handOvers.size() - 1);
-            entry = entry.adding("; " + last.won().node() + " became leader"
-                    + (handOvers.size() > 1 ? " after " + handOvers.size() + " leadership transfers" : ""));
+        if (!transfers.isEmpty()) {
+            LeadershipChange last = transfers.get(transfers.size() - 1);
+            entry = entry.append("; " + last.won().node() + " became leader"
+                    + (transfers.size() > 1 ? " after " + transfers.size() + " leadership transfers" : ""));
         }
         return entry;
     }

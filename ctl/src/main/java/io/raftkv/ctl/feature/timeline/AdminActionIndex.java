@@ -23,7 +23,7 @@ final class AdminActionIndex {
     private static final int OVERLAPPING_MAX = 16;
 
     /** Ids of operations are short, and different machines choose them; this long after, it is another one. */
-    private static final Duration PAUSE_MAX = Duration.ofHours(1);
+    private static final Duration MAX_GAP = Duration.ofHours(1);
 
     /** A command writes its journal's first line after its own, once its plan is confirmed. */
     private static final Duration CONFIRMATION_MAX = Duration.ofMinutes(10);
@@ -32,22 +32,22 @@ final class AdminActionIndex {
     private final List<TimelineEntry> denials = new ArrayList<>();
     private final Map<String, NavigableMap<Instant, AdminAction>> commandsByOperator = new HashMap<>();
     private final NavigableMap<Instant, AdminAction> backups = new TreeMap<>();
-    private final NavigableMap<Instant, AdminAction> steering = new TreeMap<>();
-    private final Map<String, AdminAction> underWay = new HashMap<>();
+    private final NavigableMap<Instant, AdminAction> disruptive = new TreeMap<>();
+    private final Map<String, AdminAction> inProgress = new HashMap<>();
 
-    /** @param folded whether a request becomes part of the command or operation that it belongs to */
-    AdminActionIndex(TimelineSources sources, boolean folded) {
+    /** @param grouped whether a request becomes part of the command or operation that it belongs to */
+    AdminActionIndex(TimelineSources sources, boolean grouped) {
         sources.commands().forEach(command -> add(command, sources.operations()));
         for (TimelineRequest request : sources.requests()) {
             if (isDenied(request.entry())) {
                 denials.add(denial(request));
-            } else if (folded) {
+            } else if (grouped) {
                 add(request.entry(), request.time());
             } else {
                 all.add(AdminAction.of(request.entry(), request.time(), false));
             }
         }
-        all.stream().filter(AdminAction::steers).forEach(action -> steering.put(action.since(), action));
+        all.stream().filter(AdminAction::isDisruptive).forEach(action -> disruptive.put(action.since(), action));
     }
 
     private void add(CommandAuditEntry command, List<StoredOperation> journals) {
@@ -91,23 +91,24 @@ final class AdminActionIndex {
             command.get().include(request);
             return;
         }
-        boolean takes = request.action().equals(AdminAction.TAKE_LEASE);
-        String thread = request.operation() != null ? request.operation() : "lease of " + AdminAction.who(request);
-        AdminAction action = underWay.get(thread);
-        boolean belongs = request.operation() != null || (request.lease() != null && !takes);
-        if (action != null && belongs && time.isBefore(action.until().plus(PAUSE_MAX))) {
+        boolean acquiresLease = request.action().equals(AdminAction.ACQUIRE_LEASE);
+        String correlationKey =
+                request.operation() != null ? request.operation() : "lease of " + AdminAction.actor(request);
+        AdminAction action = inProgress.get(correlationKey);
+        boolean belongs = request.operation() != null || (request.lease() != null && !acquiresLease);
+        if (action != null && belongs && time.isBefore(action.until().plus(MAX_GAP))) {
             action.continueWith(request, time);
             return;
         }
         action = AdminAction.of(request, time, true);
         all.add(action);
-        if (takes || belongs) {
-            underWay.put(thread, action);
+        if (acquiresLease || belongs) {
+            inProgress.put(correlationKey, action);
         }
     }
 
     private static Optional<AdminAction> latest(
-            NavigableMap<Instant, AdminAction> actions, Instant time, Predicate<AdminAction> fits) {
+            NavigableMap<Instant, AdminAction> actions, Instant time, Predicate<AdminAction> filter) {
         List<AdminAction> candidates = new ArrayList<>();
         for (AdminAction action : actions.headMap(time, true).descendingMap().values()) {
             if (candidates.size() == OVERLAPPING_MAX) {
@@ -117,7 +118,7 @@ final class AdminActionIndex {
         }
         // One that began a moment later, by another clock, comes last.
         Optional.ofNullable(actions.higherEntry(time)).ifPresent(next -> candidates.add(next.getValue()));
-        return candidates.stream().filter(fits).findFirst();
+        return candidates.stream().filter(filter).findFirst();
     }
 
     private static boolean isDenied(AuditEntry request) {
@@ -126,15 +127,15 @@ final class AdminActionIndex {
 
     private static TimelineEntry denial(TimelineRequest request) {
         AuditEntry entry = request.entry();
-        String gist = AdminAction.who(entry) + " was denied access (" + entry.code() + ")";
-        return TimelineEntry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, gist)
-                .adding(": " + entry.action())
-                .counted(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
+        String summary = AdminAction.actor(entry) + " was denied access (" + entry.code() + ")";
+        return TimelineEntry.at(request.time(), TimelineCategory.ACTION, TimelineSeverity.ROUTINE, null, summary)
+                .append(": " + entry.action())
+                .withAmount(1L + Objects.requireNonNullElse(entry.suppressed(), 0), Duration.ZERO);
     }
 
     /** The action that restarted nodes or moved the leadership from one time to the other. */
-    Optional<AdminAction> steering(Instant since, Instant until) {
-        return latest(steering, since, action -> action.covers(since) && action.covers(until));
+    Optional<AdminAction> disruptive(Instant since, Instant until) {
+        return latest(disruptive, since, action -> action.covers(since) && action.covers(until));
     }
 
     List<TimelineEntry> entries() {

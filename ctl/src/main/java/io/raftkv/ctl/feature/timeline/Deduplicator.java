@@ -11,9 +11,9 @@ import java.util.Map;
 /** Tells once what happened again and again. The longer a story is, the further apart its repeats may lie. */
 final class Deduplicator {
     /** With the title and the notes, that fits on a screen. */
-    private static final int LINES_WANTED = 32;
+    private static final int TARGET_LINES = 32;
 
-    private static final Duration PAUSE_MIN = Duration.ofMinutes(5);
+    private static final Duration MIN_GAP = Duration.ofMinutes(5);
 
     /** Up to three are worth their own lines, unless they are routine. */
     private static final int REPEATS_MIN = 4;
@@ -32,46 +32,46 @@ final class Deduplicator {
     }
 
     /** @param entries in their order */
-    static List<TimelineEntry> fold(List<TimelineEntry> entries, Duration stretch) {
-        Duration pause = PAUSE_MIN;
-        List<TimelineEntry> folded = within(entries, pause);
-        while (folded.size() > LINES_WANTED && pause.compareTo(stretch) < 0) {
-            pause = pause.multipliedBy(2);
-            folded = within(entries, pause);
+    static List<TimelineEntry> deduplicate(List<TimelineEntry> entries, Duration rangeLength) {
+        Duration maxGap = MIN_GAP;
+        List<TimelineEntry> merged = mergeWithin(entries, maxGap);
+        while (merged.size() > TARGET_LINES && maxGap.compareTo(rangeLength) < 0) {
+            maxGap = maxGap.multipliedBy(2);
+            merged = mergeWithin(entries, maxGap);
         }
-        return folded;
+        return merged;
     }
 
-    private static List<TimelineEntry> within(List<TimelineEntry> entries, Duration pause) {
+    private static List<TimelineEntry> mergeWithin(List<TimelineEntry> entries, Duration maxGap) {
         List<List<TimelineEntry>> groups = new ArrayList<>();
         Map<DedupKey, List<TimelineEntry>> open = new HashMap<>();
         for (TimelineEntry entry : entries) {
             List<TimelineEntry> group = open.get(DedupKey.of(entry));
-            if (group == null || !repeats(group.get(group.size() - 1), entry, pause)) {
+            if (group == null || !isRepeat(group.get(group.size() - 1), entry, maxGap)) {
                 group = new ArrayList<>();
                 groups.add(group);
                 open.put(DedupKey.of(entry), group);
             }
             group.add(entry);
         }
-        List<TimelineEntry> folded = new ArrayList<>();
+        List<TimelineEntry> merged = new ArrayList<>();
         for (List<TimelineEntry> group : groups) {
-            int least = group.get(0).weight() == TimelineSeverity.ROUTINE ? 2 : REPEATS_MIN;
-            folded.addAll(group.size() < least ? group : List.of(asOne(group)));
+            int minRepeats = group.get(0).weight() == TimelineSeverity.ROUTINE ? 2 : REPEATS_MIN;
+            merged.addAll(group.size() < minRepeats ? group : List.of(merge(group)));
         }
-        folded.sort(TimelineEntry.ORDER);
-        return folded;
+        merged.sort(TimelineEntry.ORDER);
+        return merged;
     }
 
     /** What still goes on keeps its own line. */
-    private static boolean repeats(TimelineEntry earlier, TimelineEntry later, Duration pause) {
+    private static boolean isRepeat(TimelineEntry earlier, TimelineEntry later, Duration maxGap) {
         return earlier.until() != null
                 && later.until() != null
                 && (later.weight() == TimelineSeverity.ROUTINE
-                        || !later.time().isAfter(earlier.until().plus(pause)));
+                        || !later.time().isAfter(earlier.until().plus(maxGap)));
     }
 
-    private static TimelineEntry asOne(List<TimelineEntry> group) {
+    private static TimelineEntry merge(List<TimelineEntry> group) {
         TimelineEntry first = group.get(0);
         TimelineEntry last = group.get(group.size() - 1);
         Instant until = group.stream()
@@ -79,9 +79,10 @@ final class Deduplicator {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         long amount = group.stream().mapToLong(TimelineEntry::amount).sum();
-        String text = first.gist() + ", " + TimelineEntry.many(group.size(), "time");
+        String text = first.gist() + ", " + TimelineEntry.pluralize(group.size(), "time");
         if (amount > group.size()) {
-            text += " (" + TimelineEntry.many(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
+            text += " ("
+                    + TimelineEntry.pluralize(amount, first.kind() == TimelineCategory.DELETION ? "key" : "request")
                     + " in total)";
         } else if (first.weight() != TimelineSeverity.ROUTINE && !last.text().equals(last.gist())) {
             text += "; most recent: " + last.text();

@@ -21,22 +21,22 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
         return before == null || (end != null && (end.is(HistoryEvent.LEADER_LOST) || end.is(HistoryEvent.STOPPED)));
     }
 
-    /** @param everyNode whether all nodes have told their events: only then is a gap a time without a leader */
-    List<TimelineEntry> entries(boolean everyNode) {
+    /** @param allNodesReported whether all nodes have told their events: only then is a gap a time without a leader */
+    List<TimelineEntry> entries(boolean allNodesReported) {
         if (won == null) {
-            return List.of(everyNode ? leaderless() : end.entry());
+            return List.of(allNodesReported ? leaderless() : end.entry());
         }
-        boolean again = won.node().equals(before);
+        boolean reelected = won.node().equals(before);
         TimelineEntry entry = TimelineEntry.at(
                         won.time(),
                         TimelineCategory.LEADER,
                         TimelineSeverity.WARNING,
                         won.node(),
                         "a leader was elected")
-                .saying(won.node() + " became leader"
-                        + (before == null ? "" : again ? " again" : ", replacing " + before)
+                .withText(won.node() + " became leader"
+                        + (before == null ? "" : reelected ? " again" : ", replacing " + before)
                         + won.detail("term").map(term -> " (term " + term + ")").orElse(""));
-        if (end == null || end.is(HistoryEvent.VANISHED) || !everyNode) {
+        if (end == null || end.is(HistoryEvent.VANISHED) || !allNodesReported) {
             return List.of(entry);
         }
         Duration gap = Duration.between(end.time(), won.time());
@@ -44,7 +44,9 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
             return List.of(leaderless(), entry);
         }
         return List.of(
-                gap.toSeconds() < 1 ? entry : entry.adding(", after " + HumanDuration.of(gap) + " without a leader"));
+                gap.toSeconds() < 1
+                        ? entry
+                        : entry.append(", after " + HumanDuration.format(gap) + " without a leader"));
     }
 
     private TimelineEntry leaderless() {
@@ -54,7 +56,7 @@ record LeadershipChange(String before, NodeEvent end, NodeEvent won) {
                         TimelineSeverity.FAILURE,
                         null,
                         "the cluster had no leader")
-                .adding(" after " + before + " lost leadership")
-                .lasting(won == null ? null : won.time());
+                .append(" after " + before + " lost leadership")
+                .withEnd(won == null ? null : won.time());
     }
 }

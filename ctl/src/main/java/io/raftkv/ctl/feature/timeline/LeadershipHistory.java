@@ -24,7 +24,7 @@ final class LeadershipHistory {
             } else if (event.is(HistoryEvent.LEADER_LOST) && leader == null) {
                 leader = event.node();
                 end = event;
-            } else if (end == null && event.node().equals(leader) && ends(event)) {
+            } else if (end == null && event.node().equals(leader) && endsLeadership(event)) {
                 end = event;
             }
         }
@@ -34,7 +34,7 @@ final class LeadershipHistory {
         return changes;
     }
 
-    private static boolean ends(NodeEvent event) {
+    private static boolean endsLeadership(NodeEvent event) {
         return event.is(HistoryEvent.LEADER_LOST) || event.endsProcess();
     }
 }

@@ -13,11 +13,11 @@ import java.util.TreeMap;
 /** An {@link HistoryEvent} of one node, at its time by this machine's clock. */
 record NodeEvent(Instant time, String node, String code, Map<String, String> details) {
     /** The oldest first. */
-    static List<NodeEvent> of(List<NodeHistory> pasts) {
-        return pasts.stream()
-                .flatMap(past -> past.events().stream()
+    static List<NodeEvent> of(List<NodeHistory> histories) {
+        return histories.stream()
+                .flatMap(history -> history.events().stream()
                         .map(event -> new NodeEvent(
-                                event.time().minus(past.clockAhead()), past.id(), event.code(), event.details())))
+                                event.time().minus(history.clockAhead()), history.id(), event.code(), event.details())))
                 .sorted(Comparator.comparing(NodeEvent::time))
                 .toList();
     }
@@ -40,18 +40,19 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
 
     /** As a line of its own. */
     TimelineEntry entry() {
-        TimelineCategory kind = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
+        TimelineCategory timelineCategory = is(HistoryEvent.LEADER_WON) || is(HistoryEvent.LEADER_LOST)
                 ? TimelineCategory.LEADER
                 : TimelineCategory.NODE;
-        return TimelineEntry.at(time, kind, weight(), node, node + " " + gist()).adding(particulars());
+        return TimelineEntry.at(time, timelineCategory, severity(), node, node + " " + summary())
+                .append(describeDetails());
     }
 
     /** What a line has to add if this is all that tells the time. */
-    String doubt() {
+    String timeCaveat() {
         return is(HistoryEvent.VANISHED) ? ", up to a minute after this time" : "";
     }
 
-    private TimelineSeverity weight() {
+    private TimelineSeverity severity() {
         return switch (code) {
             case HistoryEvent.STARTED,
                     HistoryEvent.STOPPED,
@@ -70,7 +71,7 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         };
     }
 
-    private String gist() {
+    private String summary() {
         return switch (code) {
             case HistoryEvent.STARTED -> "started";
             case HistoryEvent.STOPPED -> "was stopped";
@@ -93,33 +94,33 @@ record NodeEvent(Instant time, String node, String code, Map<String, String> det
         };
     }
 
-    private String particulars() {
+    private String describeDetails() {
         return switch (code) {
-            case HistoryEvent.STARTED -> part(" with version %s", "version");
+            case HistoryEvent.STARTED -> formatDetail(" with version %s", "version");
             case HistoryEvent.FAILED, HistoryEvent.NOT_STARTED ->
-                part(": %s", "reason") + part(" (exit %s)", "exit_code");
+                formatDetail(": %s", "reason") + formatDetail(" (exit %s)", "exit_code");
             case HistoryEvent.VANISHED -> "true".equals(details.get("rebooted")) ? "" : " (killed or crashed)";
-            case HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST -> part(" (term %s)", "term");
+            case HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST -> formatDetail(" (term %s)", "term");
             case HistoryEvent.STOPPED,
                     HistoryEvent.MEMBER_SILENT,
                     HistoryEvent.MEMBER_BACK,
                     HistoryEvent.FILES_GONE,
                     HistoryEvent.DATA_DIFFERS -> "";
             case HistoryEvent.ROOM_LOW, HistoryEvent.ROOM_BACK ->
-                size(": %s free", "free_bytes") + size(", below the reserve of %s", "reserve_bytes");
-            case HistoryEvent.FENCED -> part(": %s", "problem");
+                formatSize(": %s free", "free_bytes") + formatSize(", below the reserve of %s", "reserve_bytes");
+            case HistoryEvent.FENCED -> formatDetail(": %s", "problem");
             default -> details.isEmpty() ? "" : " " + new TreeMap<>(details);
         };
     }
 
-    private String part(String form, String name) {
-        return detail(name).map(value -> form.replace("%s", value)).orElse("");
+    private String formatDetail(String template, String name) {
+        return detail(name).map(value -> template.replace("%s", value)).orElse("");
     }
 
-    private String size(String form, String name) {
+    private String formatSize(String template, String name) {
         return detail(name)
                 .filter(bytes -> bytes.matches("\\d{1,18}"))
-                .map(bytes -> form.replace("%s", HumanSize.of(Long.parseLong(bytes))))
+                .map(bytes -> template.replace("%s", HumanSize.format(Long.parseLong(bytes))))
                 .orElse("");
     }
 }

@@ -16,13 +16,13 @@ import java.util.TreeMap;
 /** One time that a node was away, from what it remembers itself and what the leaders noticed. */
 final class Outage {
     /** The last sign of life is at most a minute early, and a leader needs some seconds to notice. */
-    private static final Duration NOTICED_WITHIN = Duration.ofSeconds(90);
+    private static final Duration MAX_DETECTION_DELAY = Duration.ofSeconds(90);
 
     /** A new leader has found out by then who does not answer it. */
-    private static final Duration ROLL_CALL = Duration.ofSeconds(30);
+    private static final Duration NEW_LEADER_DETECTION_WINDOW = Duration.ofSeconds(30);
 
     /** A new leader may date a silence from a moment before it has noted its election. */
-    private static final Duration TAKING_OFFICE = Duration.ofSeconds(2);
+    private static final Duration ELECTION_TOLERANCE = Duration.ofSeconds(2);
 
     private final String node;
     private Instant since;
@@ -33,7 +33,7 @@ final class Outage {
     private NodeEvent silence;
     private NodeEvent failedStart;
     private NodeEvent start;
-    private NodeEvent startBefore;
+    private NodeEvent previousStart;
 
     private Outage(String node, Instant since) {
         this.node = node;
@@ -42,21 +42,22 @@ final class Outage {
 
     /** A start without a known end before it is an absence of no length. */
     static List<Outage> of(List<NodeEvent> events, List<LeadershipChange> changes, Set<String> members) {
-        OutageTracker roll = new OutageTracker(members);
-        events.forEach(roll::hear);
-        roll.call(Instant.MAX);
+        OutageTracker outageTracker = new OutageTracker(members);
+        events.forEach(outageTracker::accept);
+        outageTracker.advanceTo(Instant.MAX);
         NavigableMap<Instant, LeadershipChange> byTime = new TreeMap<>();
         changes.forEach(change -> byTime.put(change.time(), change));
-        roll.all.forEach(absence -> absence.placeBeforeElection(byTime));
-        return roll.all;
+        outageTracker.outages.forEach(outage -> outage.backdateToElection(byTime));
+        return outageTracker.outages;
     }
 
     /** A leader that dies is missed only after its successor is elected, but it was gone before. */
-    private void placeBeforeElection(NavigableMap<Instant, LeadershipChange> changes) {
+    private void backdateToElection(NavigableMap<Instant, LeadershipChange> changes) {
         if (silence != null && since.equals(silence.time())) {
             Optional.ofNullable(changes.floorEntry(since))
                     .map(Map.Entry::getValue)
-                    .filter(change -> change.won() != null && isWithin(change.time(), since, ROLL_CALL))
+                    .filter(change ->
+                            change.won() != null && isWithin(change.time(), since, NEW_LEADER_DETECTION_WINDOW))
                     .filter(change -> node.equals(change.before()) && !change.isOrderly())
                     .ifPresent(change -> since = change.time());
         }
@@ -80,7 +81,7 @@ final class Outage {
     }
 
     /** Whether it came back by a start, and nothing is known to have gone wrong. */
-    boolean isOrderly() {
+    boolean isGraceful() {
         return start != null && failedStart == null && (end == null || end.is(HistoryEvent.STOPPED));
     }
 
@@ -89,17 +90,18 @@ final class Outage {
     }
 
     /** What its start changed, in words that follow "started"; the version also if the one before is not known. */
-    String news() {
+    String describeStart() {
         if (start == null) {
             return "";
         }
-        Optional<String> version = before("version");
+        Optional<String> version = previousDetail("version");
         String now = start.detail("version")
                 .filter(each -> !version.equals(Optional.of(each)))
                 .map(each -> " with version " + each
                         + version.map(old -> " (was " + old + ")").orElse(""))
                 .orElse("");
-        boolean restored = before("epoch").isPresent() && !before("epoch").equals(start.detail("epoch"));
+        boolean restored =
+                previousDetail("epoch").isPresent() && !previousDetail("epoch").equals(start.detail("epoch"));
         return now
                 + start.detail("epoch")
                         .filter(epoch -> restored)
@@ -107,8 +109,8 @@ final class Outage {
                         .orElse("");
     }
 
-    private Optional<String> before(String detail) {
-        return Optional.ofNullable(startBefore).flatMap(event -> event.detail(detail));
+    private Optional<String> previousDetail(String detail) {
+        return Optional.ofNullable(previousStart).flatMap(event -> event.detail(detail));
     }
 
     /** @param down whether the node is a member that is away now */
@@ -116,9 +118,9 @@ final class Outage {
         NodeEvent cause = end != null ? end : silence != null ? silence : failedStart;
         if (cause == null) {
             return TimelineEntry.at(since, TimelineCategory.NODE, TimelineSeverity.NOTICE, node, node + " started")
-                    .adding(news());
+                    .append(describeStart());
         }
-        TimelineEntry told = cause.entry();
+        TimelineEntry causeEntry = cause.entry();
         TimelineEntry entry = cause.is(HistoryEvent.MEMBER_SILENT)
                 ? TimelineEntry.at(
                         since,
@@ -126,27 +128,27 @@ final class Outage {
                         TimelineSeverity.FAILURE,
                         node,
                         node + " stopped responding to the leader")
-                : TimelineEntry.at(since, TimelineCategory.NODE, told.weight(), node, told.gist())
-                        .saying(told.text());
+                : TimelineEntry.at(since, TimelineCategory.NODE, causeEntry.weight(), node, causeEntry.gist())
+                        .withText(causeEntry.text());
         if (silence == null) {
-            entry = entry.adding(cause.doubt());
+            entry = entry.append(cause.timeCaveat());
         }
         if (failedStart != null && !cause.is(HistoryEvent.NOT_STARTED)) {
-            entry = entry.adding("; " + failedStart.entry().text());
+            entry = entry.append("; " + failedStart.entry().text());
         }
         if (until == null && !down) {
-            return entry.adding("; no recovery was recorded"); // it was removed, or only an old agent saw it
+            return entry.append("; no recovery was recorded"); // it was removed, or only an old agent saw it
         }
-        String back = until == null
+        String recovery = until == null
                 ? "; it has not recovered"
                 : start == null ? "; it responded again" : "; it started again";
-        return entry.adding(back + news()).lasting(until);
+        return entry.append(recovery + describeStart()).withEnd(until);
     }
 
     /** Who is away, event by event. */
     private static final class OutageTracker {
-        private final List<Outage> all = new ArrayList<>();
-        private final Map<String, Outage> away = new HashMap<>();
+        private final List<Outage> outages = new ArrayList<>();
+        private final Map<String, Outage> ongoing = new HashMap<>();
         private final Map<String, NodeEvent> lastStart = new HashMap<>();
         private final Set<String> members;
         private NodeEvent elected;
@@ -155,16 +157,16 @@ final class Outage {
             this.members = members;
         }
 
-        void hear(NodeEvent event) {
-            call(event.time());
+        void accept(NodeEvent event) {
+            advanceTo(event.time());
             switch (event.code()) {
-                case HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED -> ended(event);
+                case HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED -> onExit(event);
                 case HistoryEvent.NOT_STARTED -> open(event.node(), event).failedStart = event;
-                case HistoryEvent.STARTED -> started(event);
-                case HistoryEvent.MEMBER_SILENT -> silent(event);
-                case HistoryEvent.MEMBER_BACK -> answers(event.member(), event.time());
+                case HistoryEvent.STARTED -> onStart(event);
+                case HistoryEvent.MEMBER_SILENT -> onUnresponsive(event);
+                case HistoryEvent.MEMBER_BACK -> onResponsive(event.member(), event.time());
                 case HistoryEvent.LEADER_WON -> {
-                    answers(event.node(), event.time());
+                    onResponsive(event.node(), event.time());
                     elected = event;
                 }
                 default -> {}
@@ -172,13 +174,13 @@ final class Outage {
         }
 
         /** A member that a new leader does not miss was back when that leader was elected. */
-        void call(Instant now) {
-            if (elected != null && !isWithin(elected.time(), now, ROLL_CALL)) {
-                for (Outage absence : List.copyOf(away.values())) {
-                    if (members.contains(absence.node)
-                            && absence.silence != null
-                            && !isWithin(absence.silence.time(), elected.time(), TAKING_OFFICE)) {
-                        answers(absence.node, elected.time());
+        void advanceTo(Instant now) {
+            if (elected != null && !isWithin(elected.time(), now, NEW_LEADER_DETECTION_WINDOW)) {
+                for (Outage outage : List.copyOf(ongoing.values())) {
+                    if (members.contains(outage.node)
+                            && outage.silence != null
+                            && !isWithin(outage.silence.time(), elected.time(), ELECTION_TOLERANCE)) {
+                        onResponsive(outage.node, elected.time());
                     }
                 }
                 elected = null;
@@ -186,43 +188,43 @@ final class Outage {
         }
 
         private Outage open(String node, NodeEvent event) {
-            return away.computeIfAbsent(node, unknown -> {
-                Outage absence = new Outage(node, event.time());
-                all.add(absence);
-                return absence;
+            return ongoing.computeIfAbsent(node, unknown -> {
+                Outage outage = new Outage(node, event.time());
+                outages.add(outage);
+                return outage;
             });
         }
 
-        private void ended(NodeEvent event) {
-            Outage earlier = away.get(event.node());
-            if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), NOTICED_WITHIN)) {
-                away.remove(event.node()).until = event.time(); // cut off first, and ended much later
+        private void onExit(NodeEvent event) {
+            Outage earlier = ongoing.get(event.node());
+            if (earlier != null && earlier.end == null && !isWithin(earlier.since, event.time(), MAX_DETECTION_DELAY)) {
+                ongoing.remove(event.node()).until = event.time(); // cut off first, and ended much later
             }
-            Outage absence = open(event.node(), event);
-            absence.end = Objects.requireNonNullElse(absence.end, event);
+            Outage outage = open(event.node(), event);
+            outage.end = Objects.requireNonNullElse(outage.end, event);
         }
 
-        private void started(NodeEvent event) {
-            Outage absence = open(event.node(), event);
-            absence.start = event;
-            absence.startBefore = lastStart.put(event.node(), event);
-            away.remove(event.node()).until = event.time();
+        private void onStart(NodeEvent event) {
+            Outage outage = open(event.node(), event);
+            outage.start = event;
+            outage.previousStart = lastStart.put(event.node(), event);
+            ongoing.remove(event.node()).until = event.time();
         }
 
-        private void silent(NodeEvent event) {
-            Outage absence = open(event.member(), event);
-            boolean vanished = absence.end != null && absence.end.is(HistoryEvent.VANISHED);
-            if (vanished && absence.silence == null && isWithin(absence.since, event.time(), NOTICED_WITHIN)) {
-                absence.since = event.time();
+        private void onUnresponsive(NodeEvent event) {
+            Outage outage = open(event.member(), event);
+            boolean vanished = outage.end != null && outage.end.is(HistoryEvent.VANISHED);
+            if (vanished && outage.silence == null && isWithin(outage.since, event.time(), MAX_DETECTION_DELAY)) {
+                outage.since = event.time();
             }
-            absence.silence = event;
+            outage.silence = event;
         }
 
         /** The leader may hear a node before that has noted its start, which then ends the absence. */
-        private void answers(String node, Instant time) {
-            Outage absence = away.get(node);
-            if (absence != null && absence.end == null && absence.failedStart == null) {
-                away.remove(node).until = time;
+        private void onResponsive(String node, Instant time) {
+            Outage outage = ongoing.get(node);
+            if (outage != null && outage.end == null && outage.failedStart == null) {
+                ongoing.remove(node).until = time;
             }
         }
     }

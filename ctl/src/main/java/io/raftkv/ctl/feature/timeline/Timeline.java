@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /** What happened in a stretch of time, oldest first. A function of its {@link TimelineSources}. */
 final class Timeline {
     /** What {@link Outage} and {@link LeadershipHistory} tell. */
-    private static final Set<String> COMINGS_AND_GOINGS = Set.of(
+    private static final Set<String> LIFECYCLE_EVENTS = Set.of(
             HistoryEvent.STARTED,
             HistoryEvent.STOPPED,
             HistoryEvent.FAILED,
@@ -33,90 +33,96 @@ final class Timeline {
             HistoryEvent.LEADER_LOST);
 
     /** An agent that runs writes a sample every minute. */
-    private static final Duration UNWRITTEN_MAX = Duration.ofMinutes(2);
+    private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(2);
 
     private Timeline() {}
 
     /** With what belongs together, and what repeats, in one line each. */
-    static List<TimelineEntry> folded(TimelineSources sources, TimeRange stretch) {
-        List<NodeEvent> events = withUnnoticedEnds(sources);
-        AdminActionIndex actions = new AdminActionIndex(sources, true);
+    static List<TimelineEntry> grouped(TimelineSources sources, TimeRange timeRange) {
+        List<NodeEvent> events = eventsWithInferredExits(sources);
+        AdminActionIndex adminActionIndex = new AdminActionIndex(sources, true);
         List<LeadershipChange> changes = LeadershipHistory.of(events);
-        List<TimelineEntry> entries = new ArrayList<>(troubles(events));
+        List<TimelineEntry> entries = new ArrayList<>(otherEntries(events));
         Set<String> members = sources.hours().stream().map(NodeHistory::id).collect(Collectors.toSet());
-        for (Outage absence : Outage.of(events, changes, members)) {
-            actions.steering(absence.since(), absence.until())
-                    .filter(action -> absence.isOrderly())
+        for (Outage outage : Outage.of(events, changes, members)) {
+            adminActionIndex
+                    .disruptive(outage.since(), outage.until())
+                    .filter(action -> outage.isGraceful())
                     .ifPresentOrElse(
-                            action -> action.explain(absence),
-                            () -> entries.add(absence.entry(sources.down().contains(absence.node()))));
+                            action -> action.addEffect(outage),
+                            () -> entries.add(outage.entry(sources.down().contains(outage.node()))));
         }
-        boolean everyNode =
-                sources.hours().stream().allMatch(past -> past.missing().isEmpty());
+        boolean allNodesReported =
+                sources.hours().stream().allMatch(history -> history.missing().isEmpty());
         for (LeadershipChange change : changes) {
-            actions.steering(change.end() == null ? change.time() : change.end().time(), change.time())
+            adminActionIndex
+                    .disruptive(
+                            change.end() == null ? change.time() : change.end().time(), change.time())
                     .filter(action -> change.won() != null && change.isOrderly())
-                    .ifPresentOrElse(action -> action.explain(change), () -> entries.addAll(change.entries(everyNode)));
+                    .ifPresentOrElse(
+                            action -> action.addEffect(change), () -> entries.addAll(change.entries(allNodesReported)));
         }
-        entries.addAll(actions.entries());
-        return Deduplicator.fold(completed(entries, sources, stretch, true), stretch.length());
+        entries.addAll(adminActionIndex.entries());
+        return Deduplicator.deduplicate(withTrafficAndAlerts(entries, sources, timeRange, true), timeRange.length());
     }
 
     /** Each event, command and request in a line of its own. */
-    static List<TimelineEntry> unfolded(TimelineSources sources, TimeRange stretch) {
+    static List<TimelineEntry> ungrouped(TimelineSources sources, TimeRange timeRange) {
         List<TimelineEntry> entries = new ArrayList<>(new AdminActionIndex(sources, false).entries());
-        withUnnoticedEnds(sources).forEach(event -> entries.add(event.entry().adding(event.doubt())));
-        return completed(entries, sources, stretch, false);
+        eventsWithInferredExits(sources)
+                .forEach(event -> entries.add(event.entry().append(event.timeCaveat())));
+        return withTrafficAndAlerts(entries, sources, timeRange, false);
     }
 
-    private static List<TimelineEntry> completed(
-            List<TimelineEntry> some, TimelineSources sources, TimeRange stretch, boolean folded) {
-        List<TimelineEntry> entries = new ArrayList<>(some);
-        for (TrafficAnalyzer traffic : traffic(sources, stretch)) {
-            entries.addAll(traffic.failures(folded));
+    private static List<TimelineEntry> withTrafficAndAlerts(
+            List<TimelineEntry> baseEntries, TimelineSources sources, TimeRange timeRange, boolean grouped) {
+        List<TimelineEntry> entries = new ArrayList<>(baseEntries);
+        for (TrafficAnalyzer traffic : traffic(sources, timeRange)) {
+            entries.addAll(traffic.failures(grouped));
             entries.addAll(traffic.deletions());
         }
-        sources.alerts().forEach(alert -> entries.add(entry(alert, stretch, sources.now())));
+        sources.alerts().forEach(alert -> entries.add(entry(alert, timeRange, sources.now())));
         return entries.stream()
-                .filter(entry -> entry.touches(stretch))
+                .filter(entry -> entry.overlaps(timeRange))
                 .sorted(TimelineEntry.ORDER)
                 .toList();
     }
 
-    private static List<TrafficAnalyzer> traffic(TimelineSources sources, TimeRange stretch) {
-        Instant border = TimelineSources.minutesSince(sources.now());
-        if (!stretch.since().isBefore(border)) {
-            return List.of(new TrafficAnalyzer(sources.minutes(), HistoryResolution.MINUTE, stretch));
+    private static List<TrafficAnalyzer> traffic(TimelineSources sources, TimeRange timeRange) {
+        Instant boundary = TimelineSources.minutesSince(sources.now());
+        if (!timeRange.since().isBefore(boundary)) {
+            return List.of(new TrafficAnalyzer(sources.minutes(), HistoryResolution.MINUTE, timeRange));
         }
-        if (!stretch.until().isAfter(border)) {
-            return List.of(new TrafficAnalyzer(sources.hours(), HistoryResolution.HOUR, stretch));
+        if (!timeRange.until().isAfter(boundary)) {
+            return List.of(new TrafficAnalyzer(sources.hours(), HistoryResolution.HOUR, timeRange));
         }
         return List.of(
-                new TrafficAnalyzer(sources.hours(), HistoryResolution.HOUR, new TimeRange(stretch.since(), border)),
                 new TrafficAnalyzer(
-                        sources.minutes(), HistoryResolution.MINUTE, new TimeRange(border, stretch.until())));
+                        sources.hours(), HistoryResolution.HOUR, new TimeRange(timeRange.since(), boundary)),
+                new TrafficAnalyzer(
+                        sources.minutes(), HistoryResolution.MINUTE, new TimeRange(boundary, timeRange.until())));
     }
 
     /** A node that was killed notes that at its next start. Until then, its last sample tells. */
-    private static List<NodeEvent> withUnnoticedEnds(TimelineSources sources) {
+    private static List<NodeEvent> eventsWithInferredExits(TimelineSources sources) {
         List<NodeEvent> events = new ArrayList<>(NodeEvent.of(sources.hours()));
         Map<String, NodeEvent> latest = new HashMap<>();
         events.stream()
                 .filter(event ->
                         event.is(HistoryEvent.STARTED) || event.is(HistoryEvent.NOT_STARTED) || event.endsProcess())
                 .forEach(event -> latest.put(event.node(), event));
-        for (NodeHistory past : sources.minutes()) {
-            Optional<NodeEvent> last = Optional.ofNullable(latest.get(past.id()));
-            if (sources.down().contains(past.id())
-                    && !past.samples().isEmpty()
+        for (NodeHistory history : sources.minutes()) {
+            Optional<NodeEvent> last = Optional.ofNullable(latest.get(history.id()));
+            if (sources.down().contains(history.id())
+                    && !history.samples().isEmpty()
                     && last.map(event -> event.is(HistoryEvent.STARTED)).orElse(true)) {
-                HistorySample sample = past.samples().get(past.samples().size() - 1);
+                HistorySample sample = history.samples().get(history.samples().size() - 1);
                 Instant alive = sample.time()
                         .plusSeconds(sample.get(HistoryMetric.SECONDS))
-                        .minus(past.clockAhead());
+                        .minus(history.clockAhead());
                 Instant end = last.map(NodeEvent::time).filter(alive::isBefore).orElse(alive);
-                if (end.plus(UNWRITTEN_MAX).isBefore(sources.now())) {
-                    events.add(new NodeEvent(end, past.id(), HistoryEvent.VANISHED, Map.of()));
+                if (end.plus(MAX_SAMPLE_AGE).isBefore(sources.now())) {
+                    events.add(new NodeEvent(end, history.id(), HistoryEvent.VANISHED, Map.of()));
                 }
             }
         }
@@ -125,33 +131,39 @@ final class Timeline {
     }
 
     /** The other events. A full disk and the room that follows are one line. */
-    private static List<TimelineEntry> troubles(List<NodeEvent> events) {
+    private static List<TimelineEntry> otherEntries(List<NodeEvent> events) {
         List<TimelineEntry> entries = new ArrayList<>();
-        Map<String, TimelineEntry> full = new HashMap<>();
+        Map<String, TimelineEntry> fullDisks = new HashMap<>();
         for (NodeEvent event : events) {
             if (event.is(HistoryEvent.ROOM_LOW)) {
-                full.putIfAbsent(event.node(), event.entry());
-            } else if (full.containsKey(event.node()) && event.is(HistoryEvent.ROOM_BACK)) {
-                entries.add(full.remove(event.node())
-                        .adding("; disk space later recovered")
-                        .lasting(event.time()));
-            } else if (!COMINGS_AND_GOINGS.contains(event.code())) {
+                fullDisks.putIfAbsent(event.node(), event.entry());
+            } else if (fullDisks.containsKey(event.node()) && event.is(HistoryEvent.ROOM_BACK)) {
+                entries.add(fullDisks
+                        .remove(event.node())
+                        .append("; disk space later recovered")
+                        .withEnd(event.time()));
+            } else if (!LIFECYCLE_EVENTS.contains(event.code())) {
                 entries.add(event.entry());
             }
         }
-        full.values().forEach(entry -> entries.add(entry.lasting(null)));
+        fullDisks.values().forEach(entry -> entries.add(entry.withEnd(null)));
         return entries;
     }
 
-    private static TimelineEntry entry(FiredAlert alert, TimeRange stretch, Instant now) {
-        TimelineSeverity weight =
+    private static TimelineEntry entry(FiredAlert alert, TimeRange timeRange, Instant now) {
+        TimelineSeverity timelineSeverity =
                 alert.severity().equals("critical") ? TimelineSeverity.FAILURE : TimelineSeverity.WARNING;
-        String gist = "alert " + alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject());
-        boolean already = !alert.since().isAfter(stretch.since());
-        boolean cutOff = alert.until() == null && stretch.until().isBefore(now);
-        return TimelineEntry.at(already ? stretch.since() : alert.since(), TimelineCategory.ALERT, weight, null, gist)
-                .adding(already ? ", already firing" : "")
-                .adding(cutOff ? ", still firing at the end of the timeline" : "")
-                .lasting(cutOff ? stretch.until() : alert.until());
+        String summary = "alert " + alert.name() + (alert.subject().isEmpty() ? "" : " for " + alert.subject());
+        boolean alreadyFiring = !alert.since().isAfter(timeRange.since());
+        boolean cutOff = alert.until() == null && timeRange.until().isBefore(now);
+        return TimelineEntry.at(
+                        alreadyFiring ? timeRange.since() : alert.since(),
+                        TimelineCategory.ALERT,
+                        timelineSeverity,
+                        null,
+                        summary)
+                .append(alreadyFiring ? ", already firing" : "")
+                .append(cutOff ? ", still firing at the end of the timeline" : "")
+                .withEnd(cutOff ? timeRange.until() : alert.until());
     }
 }

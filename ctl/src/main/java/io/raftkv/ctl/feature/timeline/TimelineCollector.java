@@ -39,90 +39,90 @@ import java.util.stream.Collectors;
 /** Asks everybody who knows something about a stretch of time. Who does not answer leaves a gap, and stops nothing. */
 final class TimelineCollector {
     /** For who led, which version ran, and how many deletes are usual in an hour. */
-    private static final Duration HOURS_BEFORE = Duration.ofDays(31);
+    private static final Duration HOURLY_LOOKBACK = Duration.ofDays(31);
 
-    private static final Duration MINUTES_BEFORE = Duration.ofDays(1);
+    private static final Duration MINUTE_LOOKBACK = Duration.ofDays(1);
 
     /** For operations that reach into the stretch, or out of it. */
-    private static final Duration ACTIONS_AROUND = Duration.ofHours(1);
+    private static final Duration ACTION_MARGIN = Duration.ofHours(1);
 
     private static final int REQUESTS_MAX = 20_000;
 
     private final Invocation invocation;
     private final ClusterStatus status;
-    private final TimeRange stretch;
+    private final TimeRange timeRange;
     private final Instant now;
     private final List<TimelineGap> gaps = new ArrayList<>();
 
     /** @param failure why its audit trail was not read; {@code null} if it was */
     private record NodeData(NodeHistory hours, NodeHistory minutes, List<AuditEntry> trail, CtlException failure) {}
 
-    TimelineCollector(Invocation invocation, ClusterStatus status, TimeRange stretch, Instant now) {
+    TimelineCollector(Invocation invocation, ClusterStatus status, TimeRange timeRange, Instant now) {
         this.invocation = invocation;
         this.status = status;
-        this.stretch = stretch;
+        this.timeRange = timeRange;
         this.now = now;
     }
 
-    /** Of {@link #ask}. */
+    /** Of {@link #collect}. */
     List<TimelineGap> gaps() {
         return gaps;
     }
 
     /** @throws CtlException if the nodes tell nothing because they do not accept the token */
-    TimelineSources ask(Optional<PrometheusEndpoint> prometheus) {
-        List<NodeData> told = Parallel.each(status.nodes(), this::ask);
-        if (told.stream().allMatch(each -> each.hours().missing().isPresent())) {
-            for (NodeData each : told) {
+    TimelineSources collect(Optional<PrometheusEndpoint> prometheus) {
+        List<NodeData> nodeData = Parallel.map(status.nodes(), this::collect);
+        if (nodeData.stream().allMatch(each -> each.hours().missing().isPresent())) {
+            for (NodeData each : nodeData) {
                 if (each.failure() != null && each.failure().exitCode() == ExitCode.ACCESS_DENIED) {
                     throw each.failure();
                 }
             }
         }
-        told.forEach(this::noteGaps);
-        List<CommandAuditEntry> everywhere = commands();
-        List<StoredOperation> operations = operations(everywhere);
-        List<CommandAuditEntry> commands = everywhere.stream()
+        nodeData.forEach(this::recordGaps);
+        List<CommandAuditEntry> allCommands = commands();
+        List<StoredOperation> operations = operations(allCommands);
+        List<CommandAuditEntry> commands = allCommands.stream()
                 .filter(command -> isForThisCluster(command, operations))
                 .toList();
         return new TimelineSources(
                 now,
-                told.stream().map(NodeData::hours).toList(),
-                told.stream().map(NodeData::minutes).toList(),
+                nodeData.stream().map(NodeData::hours).toList(),
+                nodeData.stream().map(NodeData::minutes).toList(),
                 status.nodes().stream()
                         .filter(node -> !node.isUp() || !node.answersLeader())
                         .map(NodeStatus::id)
                         .collect(Collectors.toSet()),
-                requests(told),
+                requests(nodeData),
                 commands,
                 operations,
                 prometheus.map(this::alerts).orElse(List.of()));
     }
 
-    private NodeData ask(NodeStatus node) {
-        HistoryClient recall = invocation.history(status, true);
+    private NodeData collect(NodeStatus node) {
+        HistoryClient historyClient = invocation.history(status, true);
         // Until now, because it is part of the story when a node came back.
         Instant end = now.plus(HistoryResolution.MINUTE.length());
-        NodeHistory hours = recall.of(
+        NodeHistory hours = historyClient.fetch(
                 node,
-                new NodeHistoryQuery(HistoryResolution.HOUR, stretch.since().minus(HOURS_BEFORE), end));
-        NodeHistory minutes = hours.missing().isEmpty() && stretch.until().isAfter(TimelineSources.minutesSince(now))
-                ? recall.of(
+                new NodeHistoryQuery(HistoryResolution.HOUR, timeRange.since().minus(HOURLY_LOOKBACK), end));
+        NodeHistory minutes = hours.missing().isEmpty() && timeRange.until().isAfter(TimelineSources.minutesSince(now))
+                ? historyClient.fetch(
                         node,
                         new NodeHistoryQuery(
-                                HistoryResolution.MINUTE, stretch.since().minus(MINUTES_BEFORE), end))
+                                HistoryResolution.MINUTE, timeRange.since().minus(MINUTE_LOOKBACK), end))
                 : NodeHistory.of(node.id(), List.of(), List.of());
         try {
-            TimeRange there = new TimeRange(
-                    stretch.since().minus(ACTIONS_AROUND).plus(hours.clockAhead()),
-                    stretch.until().plus(ACTIONS_AROUND).plus(hours.clockAhead()));
+            TimeRange nodeRange = new TimeRange(
+                    timeRange.since().minus(ACTION_MARGIN).plus(hours.clockAhead()),
+                    timeRange.until().plus(ACTION_MARGIN).plus(hours.clockAhead()));
             List<AuditEntry> trail = NodeAuditLogReader.read(
                     invocation::agentOf,
                     invocation.timeout(),
                     status,
                     node,
-                    there.since(),
-                    there.until(),
+                    nodeRange.since(),
+                    nodeRange.until(),
                     REQUESTS_MAX);
             return new NodeData(hours, minutes, trail, null);
         } catch (CtlException e) {
@@ -130,33 +130,34 @@ final class TimelineCollector {
         }
     }
 
-    private void noteGaps(NodeData told) {
-        String node = told.hours().id();
-        told.hours()
+    private void recordGaps(NodeData nodeData) {
+        String node = nodeData.hours().id();
+        nodeData.hours()
                 .missing()
-                .or(told.minutes()::missing)
-                .ifPresent(why -> gaps.add(new TimelineGap(node, "history", why)));
-        if (told.failure() != null) {
+                .or(nodeData.minutes()::missing)
+                .ifPresent(reason -> gaps.add(new TimelineGap(node, "history", reason)));
+        if (nodeData.failure() != null) {
             gaps.add(new TimelineGap(
-                    node, "audit trail", told.failure().getMessage().replace(node + ": ", "")));
-        } else if (told.trail().size() == REQUESTS_MAX) {
+                    node, "audit trail", nodeData.failure().getMessage().replace(node + ": ", "")));
+        } else if (nodeData.trail().size() == REQUESTS_MAX) {
             gaps.add(new TimelineGap(
                     node,
                     "audit trail",
-                    "only the newest " + TimelineEntry.many(REQUESTS_MAX, "line")
+                    "only the newest " + TimelineEntry.pluralize(REQUESTS_MAX, "line")
                             + " were read; specify a shorter period"));
         }
     }
 
-    private static List<TimelineRequest> requests(List<NodeData> told) {
-        Map<String, Duration> ahead = told.stream()
+    private static List<TimelineRequest> requests(List<NodeData> nodeData) {
+        Map<String, Duration> clockOffsets = nodeData.stream()
                 .map(NodeData::hours)
                 .collect(Collectors.toMap(NodeHistory::id, NodeHistory::clockAhead, (one, other) -> one));
-        return AuditRow.eachRequestOnce(
-                        told.stream().flatMap(each -> each.trail().stream()).toList())
+        return AuditRow.deduplicateRequests(
+                        nodeData.stream().flatMap(each -> each.trail().stream()).toList())
                 .stream()
                 .map(entry -> new TimelineRequest(
-                        Instant.parse(entry.time()).minus(ahead.getOrDefault(entry.node(), Duration.ZERO)), entry))
+                        Instant.parse(entry.time()).minus(clockOffsets.getOrDefault(entry.node(), Duration.ZERO)),
+                        entry))
                 .sorted(Comparator.comparing(TimelineRequest::time))
                 .toList();
     }
@@ -164,8 +165,8 @@ final class TimelineCollector {
     private List<CommandAuditEntry> commands() {
         try {
             List<CommandAuditEntry> all = UserAuditLog.of(invocation.environment())
-                    .since(stretch.since().minus(ACTIONS_AROUND));
-            return AuditRow.eachCommandOnce(all);
+                    .since(timeRange.since().minus(ACTION_MARGIN));
+            return AuditRow.deduplicateCommands(all);
         } catch (IOException e) {
             gaps.add(new TimelineGap(AuditRow.LOCAL, "audit trail", ErrorMessages.of(e)));
             return List.of();
@@ -189,14 +190,14 @@ final class TimelineCollector {
         if (commands.stream().allMatch(command -> command.exitCode() != null)) {
             return List.of();
         }
-        Set<String> named = commands.stream()
+        Set<String> referencedIds = commands.stream()
                 .filter(command -> !command.argv().contains("op"))
                 .map(CommandAuditEntry::operation)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         try {
             return OperationRunner.store(invocation.environment()).list().stream()
-                    .filter(stored -> !named.contains(stored.id()))
+                    .filter(stored -> !referencedIds.contains(stored.id()))
                     .filter(stored -> stored.operation()
                             .filter(known -> invocation
                                     .context()
@@ -212,10 +213,10 @@ final class TimelineCollector {
 
     private List<FiredAlert> alerts(PrometheusEndpoint server) {
         try (PrometheusClient client = PrometheusOptions.client(server, invocation)) {
-            return AlertHistory.of(client, invocation.context().name(), status, stretch);
+            return AlertHistory.of(client, invocation.context().name(), status, timeRange);
         } catch (CtlException | IOException e) {
-            if (e instanceof CtlException wrong && wrong.exitCode() == ExitCode.USAGE) {
-                throw wrong;
+            if (e instanceof CtlException error && error.exitCode() == ExitCode.USAGE) {
+                throw error;
             }
             gaps.add(new TimelineGap(
                     "prometheus", "alerts", e instanceof IOException file ? ErrorMessages.of(file) : e.getMessage()));

@@ -32,12 +32,12 @@ import picocli.CommandLine.Option;
             "raftkvctl timeline --since 'yesterday 23:00' --until 02:00 -o markdown"
         })
 public final class TimelineCommand extends CtlCommand {
-    private static final Duration USUAL = Duration.ofHours(24);
+    private static final Duration DEFAULT_PERIOD = Duration.ofHours(24);
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Start of the period: " + TimeRange.FORMS + " (default: 24h before --until).")
+            description = "Start of the period: " + TimeRange.FORMATS_HELP + " (default: 24h before --until).")
     private String since;
 
     @Option(names = "--until", paramLabel = "TIME", description = "End of the period (default: now).")
@@ -53,14 +53,17 @@ public final class TimelineCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) {
         Instant now = Instant.now();
         ZoneId zone = ZoneId.systemDefault();
-        TimeRange stretch = TimeRange.parse(since, until, USUAL, now, zone);
-        ClusterStatus status = invocation.survey().take();
-        TimelineCollector inquiry = new TimelineCollector(invocation, status, stretch, now);
-        TimelineSources sources = inquiry.ask(prometheus.server(invocation));
-        List<TimelineEntry> entries = all ? Timeline.unfolded(sources, stretch) : Timeline.folded(sources, stretch);
+        TimeRange timeRange = TimeRange.parse(since, until, DEFAULT_PERIOD, now, zone);
+        ClusterStatus status = invocation.survey().collect();
+        TimelineCollector timelineCollector = new TimelineCollector(invocation, status, timeRange, now);
+        TimelineSources sources = timelineCollector.collect(prometheus.server(invocation));
+        List<TimelineEntry> entries =
+                all ? Timeline.ungrouped(sources, timeRange) : Timeline.grouped(sources, timeRange);
         invocation.print(
-                new TimelineReport(invocation.context().name(), stretch, zone, sources, inquiry.gaps()).of(entries));
-        boolean whole = inquiry.gaps().stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
-        return whole ? ExitCode.OK : ExitCode.PARTIAL;
+                new TimelineReport(invocation.context().name(), timeRange, zone, sources, timelineCollector.gaps())
+                        .render(entries));
+        boolean complete =
+                timelineCollector.gaps().stream().allMatch(gap -> gap.reason().equals(NodeHistory.TOO_OLD));
+        return complete ? ExitCode.OK : ExitCode.PARTIAL;
     }
 }

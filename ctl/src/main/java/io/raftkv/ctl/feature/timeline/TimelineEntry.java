@@ -32,33 +32,38 @@ record TimelineEntry(
                     (TimelineEntry entry) -> entry.time.plus(entry.grain))
             .thenComparing(TimelineEntry::kind);
 
-    static TimelineEntry at(Instant time, TimelineCategory kind, TimelineSeverity weight, String node, String gist) {
-        return new TimelineEntry(time, time, Duration.ZERO, kind, weight, node, gist, gist, 0, 1);
+    static TimelineEntry at(
+            Instant time,
+            TimelineCategory timelineCategory,
+            TimelineSeverity timelineSeverity,
+            String node,
+            String gist) {
+        return new TimelineEntry(time, time, Duration.ZERO, timelineCategory, timelineSeverity, node, gist, gist, 0, 1);
     }
 
-    TimelineEntry lasting(Instant end) {
+    TimelineEntry withEnd(Instant end) {
         return new TimelineEntry(time, end, grain, kind, weight, node, text, gist, amount, count);
     }
 
-    TimelineEntry saying(String words) {
-        return new TimelineEntry(time, until, grain, kind, weight, node, words, gist, amount, count);
+    TimelineEntry withText(String newText) {
+        return new TimelineEntry(time, until, grain, kind, weight, node, newText, gist, amount, count);
     }
 
-    TimelineEntry adding(String particulars) {
-        return saying(text + particulars);
+    TimelineEntry append(String details) {
+        return withText(text + details);
     }
 
-    TimelineEntry counted(long howMany, Duration step) {
-        return new TimelineEntry(time, until, step, kind, weight, node, text, gist, howMany, count);
+    TimelineEntry withAmount(long newAmount, Duration step) {
+        return new TimelineEntry(time, until, step, kind, weight, node, text, gist, newAmount, count);
     }
 
-    boolean touches(TimeRange stretch) {
-        return stretch.contains(time)
-                || (time.isBefore(stretch.since()) && (until == null || until.isAfter(stretch.since())));
+    boolean overlaps(TimeRange timeRange) {
+        return timeRange.contains(time)
+                || (time.isBefore(timeRange.since()) && (until == null || until.isAfter(timeRange.since())));
     }
 
     /** {@code 1 key}, {@code 1,200 keys}. */
-    static String many(long number, String noun) {
+    static String pluralize(long number, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 }

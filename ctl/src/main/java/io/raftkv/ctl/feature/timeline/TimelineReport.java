@@ -25,7 +25,7 @@ import java.util.TreeMap;
 
 /** A story for people and for programs, with notes on what it lacks and on what was corrected. */
 record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSources sources, List<TimelineGap> gaps) {
-    private static final Duration CLOCKS_APART_MIN = Duration.ofSeconds(1);
+    private static final Duration MIN_REPORTED_SKEW = Duration.ofSeconds(1);
 
     private record Document(
             String cluster,
@@ -60,12 +60,13 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
         }
     }
 
-    CommandReport of(List<TimelineEntry> entries) {
+    CommandReport render(List<TimelineEntry> entries) {
         List<String> notes = notes();
         Map<String, Long> clocks = new TreeMap<>();
         sources.hours().stream()
-                .filter(past -> past.missing().isEmpty())
-                .forEach(past -> clocks.put(past.id(), past.clockAhead().toMillis()));
+                .filter(history -> history.missing().isEmpty())
+                .forEach(
+                        history -> clocks.put(history.id(), history.clockAhead().toMillis()));
         List<Item> items = entries.stream().map(Item::of).toList();
         CommandReport report = CommandReport.of(
                         "Timeline",
@@ -87,7 +88,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
                 entries.stream().map(TimelineEntry::time).reduce(stretch.since(), (a, b) -> a.isBefore(b) ? a : b);
         Instant last = stretch.until().minusMillis(1);
         String day = LocalDate.ofInstant(first, zone).equals(LocalDate.ofInstant(last, zone)) ? "" : "MMM dd ";
-        boolean clocksChange =
+        boolean offsetChanges =
                 !zone.getRules().getOffset(first).equals(zone.getRules().getOffset(last));
         Table table = Table.of(
                 Column.left("TIME"),
@@ -96,7 +97,8 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
                 Column.left("EVENT"));
         for (TimelineEntry entry : entries) {
             String time = format(
-                    day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (clocksChange ? " zzz" : ""), entry.time());
+                    day + (entry.grain().isZero() ? "HH:mm:ss" : "HH:mm") + (offsetChanges ? " zzz" : ""),
+                    entry.time());
             table.row(time, length(entry), entry.kind(), Cell.of(entry.text(), style(entry)));
         }
         return table;
@@ -107,7 +109,7 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
             return "ongoing";
         }
         Duration length = Duration.between(entry.time(), entry.until());
-        return length.toSeconds() < 1 ? "" : HumanDuration.of(length);
+        return length.toSeconds() < 1 ? "" : HumanDuration.format(length);
     }
 
     private static TextStyle style(TimelineEntry entry) {
@@ -127,39 +129,40 @@ record TimelineReport(String cluster, TimeRange stretch, ZoneId zone, TimelineSo
                     gap.reason().equals(NodeHistory.TOO_OLD) ? gap.reason() : gap.part() + " missing: " + gap.reason();
             nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(gap.source());
         }
-        for (NodeHistory past : sources.hours()) {
-            for (String note : notesOn(past)) {
-                nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(past.id());
+        for (NodeHistory history : sources.hours()) {
+            for (String note : notesFor(history)) {
+                nodesByNote.computeIfAbsent(note, any -> new ArrayList<>()).add(history.id());
             }
         }
         List<String> notes = new ArrayList<>();
         nodesByNote.forEach((note, nodes) -> notes.add(String.join(", ", nodes) + ": " + note));
-        Instant border = TimelineSources.minutesSince(sources.now());
-        if (stretch.since().isBefore(border)
+        Instant boundary = TimelineSources.minutesSince(sources.now());
+        if (stretch.since().isBefore(boundary)
                 && sources.hours().stream()
-                        .anyMatch(past -> past.oldest().filter(border::isAfter).isPresent())) {
-            notes.add("before " + minute(border) + ", only hourly totals of requests and deletions are available");
+                        .anyMatch(history ->
+                                history.oldest().filter(boundary::isAfter).isPresent())) {
+            notes.add("before " + minute(boundary) + ", only hourly totals of requests and deletions are available");
         }
         return notes;
     }
 
-    private List<String> notesOn(NodeHistory past) {
+    private List<String> notesFor(NodeHistory history) {
         List<String> notes = new ArrayList<>();
-        Duration ahead = past.clockAhead();
-        if (ahead.abs().compareTo(CLOCKS_APART_MIN) >= 0) {
-            notes.add("clock is " + HumanDuration.of(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
+        Duration ahead = history.clockAhead();
+        if (ahead.abs().compareTo(MIN_REPORTED_SKEW) >= 0) {
+            notes.add("clock is " + HumanDuration.format(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
                     + " the local clock; timestamps have been adjusted");
         }
-        past.oldest()
-                .map(hour -> beginning(past, hour).minus(ahead))
+        history.oldest()
+                .map(hour -> historyStart(history, hour).minus(ahead))
                 .filter(stretch.since()::isBefore)
                 .ifPresent(time -> notes.add("history begins at " + minute(time)));
         return notes;
     }
 
     /** The first thing that a node remembers is its start. */
-    private static Instant beginning(NodeHistory past, Instant oldestHour) {
-        return past.events().stream()
+    private static Instant historyStart(NodeHistory history, Instant oldestHour) {
+        return history.events().stream()
                 .map(event -> event.time())
                 .findFirst()
                 .filter(time -> HistoryResolution.HOUR.startOf(time).equals(oldestHour))

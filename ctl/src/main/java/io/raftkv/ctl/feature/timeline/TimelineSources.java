@@ -32,7 +32,7 @@ record TimelineSources(
     /** The first whole hour of which the nodes still have every minute. */
     static Instant minutesSince(Instant now) {
         return HistoryResolution.HOUR
-                .startOf(now.minus(HistoryResolution.MINUTE.kept()))
+                .startOf(now.minus(HistoryResolution.MINUTE.retention()))
                 .plus(HistoryResolution.HOUR.length());
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.ctl.feature.timeline;
 
-import static io.raftkv.ctl.feature.timeline.TimelineEntry.many;
+import static io.raftkv.ctl.feature.timeline.TimelineEntry.pluralize;
 
 import io.raftkv.api.history.HistoryMetric;
 import io.raftkv.api.history.HistoryResolution;
@@ -23,19 +23,19 @@ final class TrafficAnalyzer {
     private static final int OUTAGE_ONE_IN = 100;
 
     private static final int OUTAGE_REQUESTS_MIN = 10;
-    private static final int TIMES_THE_USUAL = 3;
+    private static final int BASELINE_FACTOR = 3;
     private static final int MASS_KEYS_MIN = 100;
 
     /** Fewer keys are a mass, too, if they are half of all. */
     private static final int HALF_KEYS_MIN = 10;
 
     /** With fewer minutes or hours, nobody can say what is usual. */
-    private static final int USUAL_SLOTS_MIN = 10;
+    private static final int BASELINE_SLOTS_MIN = 10;
 
-    private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
+    private static final Duration MAX_GAP = Duration.ofMinutes(2);
 
-    private final HistoryResolution step;
-    private final TimeRange stretch;
+    private final HistoryResolution historyResolution;
+    private final TimeRange timeRange;
     private final NavigableMap<Instant, Slot> slots = new TreeMap<>();
 
     /** One minute or hour of the cluster. */
@@ -64,7 +64,7 @@ final class TrafficAnalyzer {
                     + sample.get(HistoryMetric.PUTS)
                     + sample.get(HistoryMetric.DELETES)
                     + sample.get(HistoryMetric.LISTS);
-            if (sample.get(HistoryMetric.ROLE) == HistoryMetric.LEADS && sample.get(HistoryMetric.TERM) > term) {
+            if (sample.get(HistoryMetric.ROLE) == HistoryMetric.ROLE_LEADER && sample.get(HistoryMetric.TERM) > term) {
                 term = sample.get(HistoryMetric.TERM);
                 keys = sample.get(HistoryMetric.KEYS);
             }
@@ -74,21 +74,22 @@ final class TrafficAnalyzer {
             return refusals + errors;
         }
 
-        long fall() {
+        long keyDrop() {
             return keys < 0 ? 0 : Math.max(0, keysBefore - keys);
         }
     }
 
-    /** @param pasts with samples of that step; those outside of the stretch tell what is usual */
-    TrafficAnalyzer(List<NodeHistory> pasts, HistoryResolution step, TimeRange stretch) {
-        this.step = step;
-        this.stretch = stretch;
-        for (NodeHistory past : pasts) {
-            for (HistorySample sample : past.samples()) {
+    /** @param histories with samples of that step; those outside of the stretch tell what is usual */
+    TrafficAnalyzer(List<NodeHistory> histories, HistoryResolution historyResolution, TimeRange timeRange) {
+        this.historyResolution = historyResolution;
+        this.timeRange = timeRange;
+        for (NodeHistory history : histories) {
+            for (HistorySample sample : history.samples()) {
                 Instant middle = sample.time()
-                        .minus(past.clockAhead())
-                        .plus(step.length().dividedBy(2));
-                slots.computeIfAbsent(step.startOf(middle), Slot::new).add(sample);
+                        .minus(history.clockAhead())
+                        .plus(historyResolution.length().dividedBy(2));
+                slots.computeIfAbsent(historyResolution.startOf(middle), Slot::new)
+                        .add(sample);
             }
         }
         long keys = -1;
@@ -98,21 +99,21 @@ final class TrafficAnalyzer {
         }
     }
 
-    /** @param folded whether failures that are too few for an outage are one line for the whole stretch */
-    List<TimelineEntry> failures(boolean folded) {
+    /** @param grouped whether failures that are too few for an outage are one line for the whole stretch */
+    List<TimelineEntry> failures(boolean grouped) {
         List<TimelineEntry> entries = new ArrayList<>();
         NavigableMap<Instant, Slot> scattered = new TreeMap<>();
-        told().stream().filter(slot -> slot.failed() > 0).forEach(slot -> scattered.put(slot.time, slot));
+        slotsInRange().stream().filter(slot -> slot.failed() > 0).forEach(slot -> scattered.put(slot.time, slot));
         for (List<Slot> run :
-                runs(slot -> slot.failed() > 0 && (!folded || slot.failed() * OUTAGE_ONE_IN >= slot.served))) {
+                runs(slot -> slot.failed() > 0 && (!grouped || slot.failed() * OUTAGE_ONE_IN >= slot.served))) {
             long failed = sum(run, Slot::failed);
             long served = sum(run, slot -> slot.served);
-            if (!folded || failed >= OUTAGE_REQUESTS_MIN || failed >= served) {
+            if (!grouped || failed >= OUTAGE_REQUESTS_MIN || failed >= served) {
                 run.forEach(slot -> scattered.remove(slot.time));
                 long percent = 100 * failed / (failed + served);
                 entries.add(
                         entry(run, TimelineCategory.CLIENTS, TimelineSeverity.FAILURE, "client requests failed", failed)
-                                .saying("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
+                                .withText("clients: " + failures(run) + " (" + (percent == 0 ? "under 1" : percent)
                                         + "% of all requests)"));
             }
         }
@@ -124,8 +125,10 @@ final class TrafficAnalyzer {
                             TimelineSeverity.NOTICE,
                             "a few requests failed",
                             sum(few, Slot::failed))
-                    .saying("clients: " + failures(few)
-                            + (few.size() == 1 ? "" : ", spread over " + many(few.size(), step.toString()))));
+                    .withText("clients: " + failures(few)
+                            + (few.size() == 1
+                                    ? ""
+                                    : ", spread over " + pluralize(few.size(), historyResolution.toString()))));
         }
         return entries;
     }
@@ -134,37 +137,39 @@ final class TrafficAnalyzer {
         long refusals = sum(run, slot -> slot.refusals);
         long errors = sum(run, slot -> slot.errors);
         if (refusals == 0) {
-            return many(errors, "request") + " failed";
+            return pluralize(errors, "request") + " failed";
         }
-        return many(refusals, "request") + " rejected" + (errors == 0 ? "" : ", " + number(errors) + " failed");
+        return pluralize(refusals, "request") + " rejected" + (errors == 0 ? "" : ", " + number(errors) + " failed");
     }
 
     List<TimelineEntry> deletions() {
-        long usualDeletes = usual(slot -> slot.deletes);
-        long usualFall = usual(Slot::fall);
+        long baselineDeletes = baseline(slot -> slot.deletes);
+        long baselineDrop = baseline(Slot::keyDrop);
         List<TimelineEntry> entries = new ArrayList<>();
         for (List<Slot> run :
-                runs(slot -> isFarAbove(slot.deletes, usualDeletes) || isFarAbove(slot.fall(), usualFall))) {
+                runs(slot -> isFarAbove(slot.deletes, baselineDeletes) || isFarAbove(slot.keyDrop(), baselineDrop))) {
             long deletes = sum(run, slot -> slot.deletes);
-            long fall = sum(run, Slot::fall);
-            long unusual = Math.max(deletes - usualDeletes * run.size(), fall - usualFall * run.size());
+            long keyDrop = sum(run, Slot::keyDrop);
+            long excess = Math.max(deletes - baselineDeletes * run.size(), keyDrop - baselineDrop * run.size());
             long before = run.get(0).keysBefore;
             long after = run.get(run.size() - 1).keys;
-            if (unusual < MASS_KEYS_MIN && (before <= 0 || 2 * fall < before)) {
+            if (excess < MASS_KEYS_MIN && (before <= 0 || 2 * keyDrop < before)) {
                 continue;
             }
-            String text = 2 * deletes >= fall
-                    ? many(deletes, "key") + " deleted (usually "
-                            + (usualDeletes == 0 ? "none" : number(usualDeletes) + " per " + step) + ")"
-                    : many(fall, "key") + " removed without a delete request, for example by expiry or a restore";
+            String text = 2 * deletes >= keyDrop
+                    ? pluralize(deletes, "key") + " deleted (usually "
+                            + (baselineDeletes == 0 ? "none" : number(baselineDeletes) + " per " + historyResolution)
+                            + ")"
+                    : pluralize(keyDrop, "key")
+                            + " removed without a delete request, for example by expiry or a restore";
             entries.add(entry(
                             run,
                             TimelineCategory.DELETION,
                             TimelineSeverity.WARNING,
                             "many keys were removed",
-                            Math.max(deletes, fall))
-                    .saying(text)
-                    .adding(
+                            Math.max(deletes, keyDrop))
+                    .withText(text)
+                    .append(
                             before < 0 || after < 0
                                     ? ""
                                     : "; the key count went from " + number(before) + " to " + number(after)));
@@ -172,45 +177,49 @@ final class TrafficAnalyzer {
         return entries;
     }
 
-    private static boolean isFarAbove(long keys, long usual) {
-        return keys >= TIMES_THE_USUAL * usual + HALF_KEYS_MIN;
+    private static boolean isFarAbove(long keys, long baseline) {
+        return keys >= BASELINE_FACTOR * baseline + HALF_KEYS_MIN;
     }
 
     /** What three quarters of all minutes or hours do not exceed. */
-    private long usual(ToLongFunction<Slot> figure) {
-        long[] sorted = slots.values().stream().mapToLong(figure).sorted().toArray();
-        return sorted.length < USUAL_SLOTS_MIN ? 0 : sorted[(sorted.length - 1) * 3 / 4];
+    private long baseline(ToLongFunction<Slot> metric) {
+        long[] sorted = slots.values().stream().mapToLong(metric).sorted().toArray();
+        return sorted.length < BASELINE_SLOTS_MIN ? 0 : sorted[(sorted.length - 1) * 3 / 4];
     }
 
-    private List<Slot> told() {
-        return List.copyOf(
-                slots.subMap(step.startOf(stretch.since()), stretch.until()).values());
+    private List<Slot> slotsInRange() {
+        return List.copyOf(slots.subMap(historyResolution.startOf(timeRange.since()), timeRange.until())
+                .values());
     }
 
-    private List<List<Slot>> runs(Predicate<Slot> belongs) {
+    private List<List<Slot>> runs(Predicate<Slot> filter) {
         List<List<Slot>> runs = new ArrayList<>();
-        Instant reach = Instant.MIN;
-        for (Slot slot : told()) {
-            if (belongs.test(slot)) {
-                if (slot.time.isAfter(reach)) {
+        Instant runEnd = Instant.MIN;
+        for (Slot slot : slotsInRange()) {
+            if (filter.test(slot)) {
+                if (slot.time.isAfter(runEnd)) {
                     runs.add(new ArrayList<>());
                 }
                 runs.get(runs.size() - 1).add(slot);
-                reach = slot.time.plus(step.length()).plus(PAUSE_MAX);
+                runEnd = slot.time.plus(historyResolution.length()).plus(MAX_GAP);
             }
         }
         return runs;
     }
 
     private TimelineEntry entry(
-            List<Slot> run, TimelineCategory kind, TimelineSeverity weight, String gist, long amount) {
-        return TimelineEntry.at(run.get(0).time, kind, weight, null, gist)
-                .lasting(run.get(run.size() - 1).time.plus(step.length()))
-                .counted(amount, step.length());
+            List<Slot> run,
+            TimelineCategory timelineCategory,
+            TimelineSeverity timelineSeverity,
+            String summary,
+            long amount) {
+        return TimelineEntry.at(run.get(0).time, timelineCategory, timelineSeverity, null, summary)
+                .withEnd(run.get(run.size() - 1).time.plus(historyResolution.length()))
+                .withAmount(amount, historyResolution.length());
     }
 
-    private static long sum(List<Slot> run, ToLongFunction<Slot> figure) {
-        return run.stream().mapToLong(figure).sum();
+    private static long sum(List<Slot> run, ToLongFunction<Slot> metric) {
+        return run.stream().mapToLong(metric).sum();
     }
 
     private static String number(long number) {

@@ -22,7 +22,7 @@ import java.util.List;
  * have to be changed in between, the operation ends there and a second one does the rest, so that nothing is locked for days.
  */
 public final class CaRotationOperation implements OperationKind {
-    static final String GO_ON = CertificateAuthority.ROTATE_COMMAND + " --clients-ready";
+    static final String CONTINUE_COMMAND = CertificateAuthority.ROTATE_COMMAND + " --clients-ready";
 
     private final Invocation invocation;
 
@@ -44,31 +44,31 @@ public final class CaRotationOperation implements OperationKind {
 
     Procedure procedure(CaRotationParameters change) {
         RollingUpdate rolling = change.rolling();
-        CaRotationSteps parts = new CaRotationSteps(invocation, change);
+        CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
         List<Step> steps = new ArrayList<>();
         List<String> consequences = new ArrayList<>();
         if (change.makes()) {
-            steps.add(parts.making());
+            steps.add(rotationSteps.createCa());
         }
-        rolling.ids().forEach(id -> steps.add(parts.trust(id)));
+        rolling.ids().forEach(id -> steps.add(rotationSteps.trustNewCa(id)));
         if (change.reach() != CaRotationStage.TRUST) {
-            rolling.ids().forEach(id -> steps.add(parts.certificate(id)));
+            rolling.ids().forEach(id -> steps.add(rotationSteps.installCertificate(id)));
             consequences.add(
                     change.crossSigned()
                             ? "clients that trust only the old CA keep working, because it cross-signs the new CA"
                             : "clients without the new " + caFile() + " will reject the nodes' certificates");
         }
         if (change.reach() == CaRotationStage.END) {
-            NodeUpdate forgetting = parts.forgetting();
-            steps.addAll(rolling.steps(invocation.cluster(), forgetting));
-            steps.add(parts.ending());
-            consequences.addAll(rolling.consequences(forgetting));
+            NodeUpdate removeOldCa = rotationSteps.removeOldCa();
+            steps.addAll(rolling.steps(invocation.cluster(), removeOldCa));
+            steps.add(rotationSteps.finishRotation());
+            consequences.addAll(rolling.consequences(removeOldCa));
             if (change.clientCertificates()) {
                 consequences.add("clients with a certificate from the old CA will be rejected");
             }
         } else {
             consequences.add("no node is restarted; the command stops after these steps with exit code 3, because "
-                    + needs(change));
+                    + clientRequirements(change));
         }
         return Procedure.ofContext(
                 name(),
@@ -80,15 +80,15 @@ public final class CaRotationOperation implements OperationKind {
                 consequences);
     }
 
-    private String needs(CaRotationParameters change) {
-        List<String> needs = new ArrayList<>();
+    private String clientRequirements(CaRotationParameters change) {
+        List<String> clientRequirements = new ArrayList<>();
         if (!change.crossSigned()) {
-            needs.add(caFile() + ", which contains the old and the new CA");
+            clientRequirements.add(caFile() + ", which contains the old and the new CA");
         }
         if (change.clientCertificates()) {
-            needs.add("a certificate from the new CA (raftkvctl tls add --client NAME --out FILE)");
+            clientRequirements.add("a certificate from the new CA (raftkvctl tls add --client NAME --out FILE)");
         }
-        return "every client needs " + String.join(", and ", needs);
+        return "every client needs " + String.join(", and ", clientRequirements);
     }
 
     private Path caFile() {
@@ -102,9 +102,11 @@ public final class CaRotationOperation implements OperationKind {
     }
 
     @Override
-    public void requireWayBack(Operation operation) {
-        boolean ends = operation.parameters(CaRotationParameters.class).reach() == CaRotationStage.END;
-        if (ends && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
+    public void requireRollbackPossible(Operation operation) {
+        boolean completesRotation =
+                operation.parameters(CaRotationParameters.class).reach() == CaRotationStage.END;
+        if (completesRotation
+                && operation.steps().get(operation.steps().size() - 1).mayHaveActed()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the old CA was already removed from all nodes; only this machine still needs to be updated",
@@ -113,15 +115,15 @@ public final class CaRotationOperation implements OperationKind {
     }
 
     @Override
-    public List<String> lossOfAbort(Operation operation) {
+    public List<String> rollbackLosses(Operation operation) {
         return List.of("clients that trust only the new CA will reject a node whose old certificate is restored");
     }
 
     @Override
-    public void tidy(Operation ended) {
+    public void cleanUp(Operation ended) {
         CaRotationParameters change = ended.parameters(CaRotationParameters.class);
-        CaRotationSteps parts = new CaRotationSteps(invocation, change);
-        change.rolling().ids().forEach(parts::dropWayBack);
+        CaRotationSteps rotationSteps = new CaRotationSteps(invocation, change);
+        change.rolling().ids().forEach(rotationSteps::deleteRollbackCopy);
     }
 
     /** @throws CtlException with exit code 3 if the clients' turn has come, also for whoever has resumed the operation */
@@ -133,8 +135,9 @@ public final class CaRotationOperation implements OperationKind {
             throw new CtlException(
                     ExitCode.PARTIAL,
                     "the nodes of " + rolling.cluster()
-                            + " trust the old and the new CA. Before the old CA is removed, " + needs(change),
-                    "after you have updated all clients, including this context: " + GO_ON);
+                            + " trust the old and the new CA. Before the old CA is removed, "
+                            + clientRequirements(change),
+                    "after you have updated all clients, including this context: " + CONTINUE_COMMAND);
         }
         CommandReport report = CommandReport.of(
                         "AuthorityChanged",

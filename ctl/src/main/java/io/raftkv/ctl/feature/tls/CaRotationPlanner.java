@@ -26,26 +26,27 @@ import java.util.function.Function;
 /** Finds out how far the CA of a cluster can be changed now, without cutting off a node, a client or this context. */
 final class CaRotationPlanner {
     /** The first handshake of a process takes seconds on a busy machine, and a node is not down because of that. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final Invocation invocation;
     private final CertificateAuthority authority;
     private final List<X509Certificate> former;
-    private final boolean makes;
+    private final boolean createsCa;
 
     /** A change that was begun goes on with the CA that it has made. */
     CaRotationPlanner(Invocation invocation) throws IOException {
         this.invocation = invocation;
         this.authority = ContextCaLoader.load(invocation);
         List<X509Certificate> begun = new CaRotation(authority.directory()).former();
-        this.makes = begun.isEmpty();
-        this.former = makes ? List.of(authority.own().certificate()) : begun;
+        this.createsCa = begun.isEmpty();
+        this.former = createsCa ? List.of(authority.own().certificate()) : begun;
     }
 
     /** @param clientsReady whether the operator says that clients have what they need */
     CaRotationParameters plan(boolean clientsReady) throws IOException {
-        ClusterStatus status = invocation.survey().withPatience(ANSWER_MAX).take();
-        List<String> ids = RollingUpdate.chosen(invocation.context().name(), invocation.output(), status, List.of());
+        ClusterStatus status = invocation.survey().withTimeout(REQUEST_TIMEOUT).collect();
+        List<String> ids =
+                RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, List.of());
         RollingUpdate rolling = RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),
@@ -54,65 +55,70 @@ final class CaRotationPlanner {
                 status,
                 ids);
         boolean clientCertificates =
-                Parallel.each(rolling.ids(), id -> examine(status.require(id))).contains(true);
-        boolean crossSigned = makes || former.stream().allMatch(authority::isCrossSignedBy);
-        CaRotationStage reach = CaRotationStage.END;
+                Parallel.map(rolling.ids(), id -> checkNode(status.require(id))).contains(true);
+        boolean crossSigned = createsCa || former.stream().allMatch(authority::isCrossSignedBy);
+        CaRotationStage caRotationStage = CaRotationStage.END;
         if (!clientsReady && !crossSigned) {
-            reach = CaRotationStage.TRUST;
-        } else if (clientCertificates && (makes || !clientsReady)) { // nobody is ready for a CA that is yet to be made
-            reach = CaRotationStage.CERTIFICATES;
+            caRotationStage = CaRotationStage.TRUST;
+        } else if (clientCertificates
+                && (createsCa || !clientsReady)) { // nobody is ready for a CA that is yet to be made
+            caRotationStage = CaRotationStage.CERTIFICATES;
         }
-        if (reach == CaRotationStage.END && !crossSigned) {
-            requireOwnTrust();
+        if (caRotationStage == CaRotationStage.END && !crossSigned) {
+            requireContextTrustsNewCa();
         }
-        if (reach == CaRotationStage.END && clientCertificates) {
-            requireOwnCertificate();
+        if (caRotationStage == CaRotationStage.END && clientCertificates) {
+            requireNewClientCertificate();
         }
         List<String> fingerprints = former.stream().map(PemFiles::fingerprint).toList();
-        return new CaRotationParameters(rolling, fingerprints, makes, crossSigned, clientCertificates, reach);
+        return new CaRotationParameters(
+                rolling, fingerprints, createsCa, crossSigned, clientCertificates, caRotationStage);
     }
 
     /** @return whether the node asks clients for a certificate of a CA in its {@code ca.pem} */
-    private boolean examine(NodeStatus node) {
-        TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
-        if (there.own().isEmpty()) {
-            throw there.lacksCertificate();
+    private boolean checkNode(NodeStatus node) {
+        TlsDirectory tlsDirectory =
+                new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node.id()));
+        if (tlsDirectory.nodeCertificate().isEmpty()) {
+            throw tlsDirectory.missingCertificateError();
         }
-        List<X509Certificate> signers = there.signers();
-        if (makes || signers.isEmpty() || !former.containsAll(signers)) {
-            there.replaced(authority); // refuses what neither the old nor the new CA has signed
+        List<X509Certificate> signers = tlsDirectory.signers();
+        if (createsCa || signers.isEmpty() || !former.containsAll(signers)) {
+            tlsDirectory.certificateToReplace(authority); // refuses what neither the old nor the new CA has signed
         }
-        Function<String, Optional<String>> settings = node.isUp() ? running(there) : there.configuration()::value;
-        Optional<String> own = Optional.of(there.nodeFile().path());
-        Optional<String> ca = Optional.of(there.caFile().path());
+        Function<String, Optional<String>> settings =
+                node.isUp() ? activeSettings(tlsDirectory) : tlsDirectory.configuration()::value;
+        Optional<String> certificateFile = Optional.of(tlsDirectory.nodeFile().path());
+        Optional<String> ca = Optional.of(tlsDirectory.caFile().path());
         for (String section : List.of("tls.", "raft.tls.")) {
-            boolean showsOurs = settings.apply(section + "certificate").equals(own);
-            boolean trustsOurs = settings.apply(section + "ca").equals(ca);
+            boolean usesManagedCertificate =
+                    settings.apply(section + "certificate").equals(certificateFile);
+            boolean usesManagedCa = settings.apply(section + "ca").equals(ca);
             // Clients may have certificates of our CA while the HTTP port shows that of a company.
-            boolean fits = showsOurs == trustsOurs || (trustsOurs && section.equals("tls."));
-            if (isOn(settings, section + "enabled") && !fits) {
+            boolean consistent = usesManagedCertificate == usesManagedCa || (usesManagedCa && section.equals("tls."));
+            if (isEnabled(settings, section + "enabled") && !consistent) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         node.id() + ": only one of " + section + "certificate and " + section
                                 + "ca points to a file that this command manages",
-                        "set them to " + own.get() + " and " + ca.get()
+                        "set them to " + certificateFile.get() + " and " + ca.get()
                                 + ", or rotate the CA manually: raftkvctl runbook show certificates");
             }
         }
-        return isOn(settings, "tls.enabled")
-                && isOn(settings, "tls.client_auth")
+        return isEnabled(settings, "tls.enabled")
+                && isEnabled(settings, "tls.client_auth")
                 && settings.apply("tls.ca").equals(ca);
     }
 
-    private Function<String, Optional<String>> running(TlsDirectory there) {
-        AgentClient agent = invocation.client().at(there.node().http());
+    private Function<String, Optional<String>> activeSettings(TlsDirectory tlsDirectory) {
+        AgentClient agent = invocation.client().at(tlsDirectory.node().http());
         try {
             agent.access();
         } catch (CtlException e) {
-            if (CertificateReloadCheck.isOfOlderVersion(e)) {
+            if (CertificateReloadCheck.isUnsupportedByAgent(e)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        there.node().id() + " runs a version that reads certificates only when it starts",
+                        tlsDirectory.node().id() + " runs a version that reads certificates only when it starts",
                         "upgrade it first: raftkvctl runbook show upgrade",
                         e);
             }
@@ -121,11 +127,11 @@ final class CaRotationPlanner {
         return agent.config()::value;
     }
 
-    private static boolean isOn(Function<String, Optional<String>> settings, String key) {
+    private static boolean isEnabled(Function<String, Optional<String>> settings, String key) {
         return settings.apply(key).filter("true"::equalsIgnoreCase).isPresent();
     }
 
-    private void requireOwnTrust() throws IOException {
+    private void requireContextTrustsNewCa() throws IOException {
         Optional<Path> file = invocation.context().tls().ca();
         List<X509Certificate> trusted = file.isPresent() ? PemFiles.certificates(file.get()) : List.of();
         if (trusted.stream().anyMatch(former::contains)
@@ -133,29 +139,32 @@ final class CaRotationPlanner {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "this context trusts " + file.get() + ", which lacks the new CA",
-                    "cat " + authority.certificateFile() + " >>" + file.get() + "; then: " + CaRotationOperation.GO_ON);
+                    "cat " + authority.certificateFile() + " >>" + file.get() + "; then: "
+                            + CaRotationOperation.CONTINUE_COMMAND);
         }
     }
 
-    private void requireOwnCertificate() throws IOException {
+    private void requireNewClientCertificate() throws IOException {
         ClientTlsFiles files = invocation.context().tls();
         if (files.certificate().isEmpty()
-                || !PemFiles.isSigned(
+                || !PemFiles.isSignedByAny(
                         CertificateChain.of(PemFiles.certificates(
                                         files.certificate().get()))
                                 .leaf(),
                         former)) {
             return;
         }
-        Path own = files.certificate().get();
-        Path key = files.key().orElse(own);
+        Path certificateFile = files.certificate().get();
+        Path key = files.key().orElse(certificateFile);
         String next = key + ".new";
-        String split = key.equals(own) ? "" : "sed '/BEGIN PRIVATE KEY/,$d' " + next + " >" + own + " && ";
+        String split = key.equals(certificateFile)
+                ? ""
+                : "sed '/BEGIN PRIVATE KEY/,$d' " + next + " >" + certificateFile + " && ";
         throw new CtlException(
                 ExitCode.REFUSED,
-                "this context's client certificate, " + own
+                "this context's client certificate, " + certificateFile
                         + ", is from the old CA, which the nodes would no longer trust",
                 "raftkvctl tls add --client operator --out " + next + " && " + split + "mv " + next + " " + key
-                        + "; then: " + CaRotationOperation.GO_ON);
+                        + "; then: " + CaRotationOperation.CONTINUE_COMMAND);
     }
 }

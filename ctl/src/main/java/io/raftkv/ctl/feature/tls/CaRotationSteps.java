@@ -27,45 +27,45 @@ final class CaRotationSteps {
     private static final UndoResult STILL_NEEDED = UndoResult.impossible("a node has a certificate from the new CA");
 
     private final Invocation invocation;
-    private final CaRotationParameters change;
-    private final CaRotation succession;
+    private final CaRotationParameters parameters;
+    private final CaRotation caRotation;
 
-    CaRotationSteps(Invocation invocation, CaRotationParameters change) {
+    CaRotationSteps(Invocation invocation, CaRotationParameters parameters) {
         this.invocation = invocation;
-        this.change = change;
-        this.succession = new CaRotation(ContextCaLoader.directory(invocation));
+        this.parameters = parameters;
+        this.caRotation = new CaRotation(ContextCaLoader.directory(invocation));
     }
 
-    Step making() {
+    Step createCa() {
         return new CreateCa();
     }
 
-    Step trust(String id) {
+    Step trustNewCa(String id) {
         return new TrustNewCa(id);
     }
 
-    Step certificate(String id) {
+    Step installCertificate(String id) {
         return new InstallCertificate(id);
     }
 
-    NodeUpdate forgetting() {
+    NodeUpdate removeOldCa() {
         return new RemoveOldCa();
     }
 
-    Step ending() {
+    Step finishRotation() {
         return new FinishRotation();
     }
 
-    void dropWayBack(String id) {
-        wayBack(on(id)).delete();
+    void deleteRollbackCopy(String id) {
+        rollbackCopy(directoryOf(id)).delete();
     }
 
     /** The certificate and key that a node had: without the old CA's key, nobody could make them again. */
-    private static RemoteFile wayBack(TlsDirectory there) {
-        return there.nodeFile().beside(".before");
+    private static RemoteFile rollbackCopy(TlsDirectory tlsDirectory) {
+        return tlsDirectory.nodeFile().withSuffix(".before");
     }
 
-    private TlsDirectory on(String id) {
+    private TlsDirectory directoryOf(String id) {
         return new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), id));
     }
 
@@ -74,15 +74,15 @@ final class CaRotationSteps {
     }
 
     private boolean isFormer(X509Certificate authority) {
-        return change.former().contains(PemFiles.fingerprint(authority));
+        return parameters.former().contains(PemFiles.fingerprint(authority));
     }
 
     private boolean hasNewCertificate(String id) {
-        return on(id).own().filter(authority()::hasSigned).isPresent();
+        return directoryOf(id).nodeCertificate().filter(authority()::hasSigned).isPresent();
     }
 
-    private boolean isNewInUse() {
-        return change.rolling().ids().stream().anyMatch(this::hasNewCertificate);
+    private boolean isNewCaInUse() {
+        return parameters.rolling().ids().stream().anyMatch(this::hasNewCertificate);
     }
 
     private final class CreateCa implements Step {
@@ -92,25 +92,25 @@ final class CaRotationSteps {
         }
 
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return !isFormer(authority().own().certificate());
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
+        public void execute(ProgressListener listener) throws IOException {
             CertificateAuthority old = authority();
             List<X509Certificate> former = List.of(old.own().certificate());
             IssuedCertificate next =
-                    CertificateAuthority.successor(change.rolling().cluster(), former);
-            succession.begin(next, former, Optional.of(old.crossSigned(next.certificate())));
+                    CertificateAuthority.createSuccessor(parameters.rolling().cluster(), former);
+            caRotation.begin(next, former, Optional.of(old.crossSign(next.certificate())));
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) throws IOException {
-            if (isProven() && isNewInUse()) {
+            if (isComplete() && isNewCaInUse()) {
                 return STILL_NEEDED;
             }
-            succession.takeBack();
+            caRotation.rollBack();
             return UndoResult.UNDONE;
         }
     }
@@ -129,28 +129,30 @@ final class CaRotationSteps {
         }
 
         @Override
-        public boolean isProven() {
-            TlsDirectory there = on(id);
+        public boolean isComplete() {
+            TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
-            return there.trusts(next) && !new CertificateReloadCheck(invocation, there).distrusts(next);
+            return tlsDirectory.trusts(next) && !new CertificateReloadCheck(invocation, tlsDirectory).distrusts(next);
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            TlsDirectory there = on(id);
+        public void execute(ProgressListener listener) {
+            TlsDirectory tlsDirectory = directoryOf(id);
             X509Certificate next = authority().own().certificate();
-            there.trust(List.of(next));
-            new CertificateReloadCheck(invocation, there).awaitTrust(next).ifPresent(obstacle -> {
-                throw new CtlException(ExitCode.FAILURE, obstacle);
-            });
+            tlsDirectory.trust(List.of(next));
+            new CertificateReloadCheck(invocation, tlsDirectory)
+                    .awaitTrust(next)
+                    .ifPresent(problem -> {
+                        throw new CtlException(ExitCode.FAILURE, problem);
+                    });
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            if (isNewInUse()) {
+            if (isNewCaInUse()) {
                 return STILL_NEEDED;
             }
-            on(id).distrust(authority().own().certificate()::equals);
+            directoryOf(id).distrust(authority().own().certificate()::equals);
             return UndoResult.UNDONE;
         }
     }
@@ -169,64 +171,72 @@ final class CaRotationSteps {
         }
 
         @Override
-        public boolean isProven() {
-            TlsDirectory there = on(id);
-            return there.own()
+        public boolean isComplete() {
+            TlsDirectory tlsDirectory = directoryOf(id);
+            return tlsDirectory
+                    .nodeCertificate()
                     .filter(authority()::hasSigned)
-                    .filter(own -> !new CertificateReloadCheck(invocation, there).usesAnotherThan(own))
+                    .filter(own -> !new CertificateReloadCheck(invocation, tlsDirectory).usesDifferentCertificate(own))
                     .isPresent();
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            TlsDirectory there = on(id);
+        public void execute(ProgressListener listener) {
+            TlsDirectory tlsDirectory = directoryOf(id);
             if (!hasNewCertificate(id)) {
                 CertificateAuthority authority = authority();
-                List<String> hosts =
-                        there.names(there.configuration(), there.own()).all();
-                wayBack(there).write(there.nodeFile().bytes(), there.rights());
-                there.put(authority, authority.forNode(id, hosts));
+                List<String> hosts = tlsDirectory
+                        .names(tlsDirectory.configuration(), tlsDirectory.nodeCertificate())
+                        .all();
+                rollbackCopy(tlsDirectory).write(tlsDirectory.nodeFile().bytes(), tlsDirectory.permissions());
+                tlsDirectory.install(authority, authority.issueForNode(id, hosts));
             }
-            awaitUptake(there);
+            awaitReload(tlsDirectory);
         }
 
         @Override
         public UndoResult undo(ProgressListener listener) {
-            TlsDirectory there = on(id);
+            TlsDirectory tlsDirectory = directoryOf(id);
             if (hasNewCertificate(id)) {
-                if (!there.exists(wayBack(there))) {
-                    return UndoResult.impossible("there is no " + wayBack(there).path());
+                if (!tlsDirectory.exists(rollbackCopy(tlsDirectory))) {
+                    return UndoResult.impossible(
+                            "there is no " + rollbackCopy(tlsDirectory).path());
                 }
-                there.write(there.nodeFile(), wayBack(there).text(), there.rights());
+                tlsDirectory.write(
+                        tlsDirectory.nodeFile(), rollbackCopy(tlsDirectory).text(), tlsDirectory.permissions());
             }
-            awaitUptake(there);
-            dropWayBack(id);
+            awaitReload(tlsDirectory);
+            deleteRollbackCopy(id);
             return UndoResult.UNDONE;
         }
 
-        private void awaitUptake(TlsDirectory there) {
-            CertificateReloadCheck uptake = new CertificateReloadCheck(invocation, there);
-            there.own().filter(uptake::usesAnotherThan).flatMap(uptake::await).ifPresent(obstacle -> {
-                throw new CtlException(ExitCode.FAILURE, obstacle);
-            });
+        private void awaitReload(TlsDirectory tlsDirectory) {
+            CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation, tlsDirectory);
+            tlsDirectory
+                    .nodeCertificate()
+                    .filter(certificateReloadCheck::usesDifferentCertificate)
+                    .flatMap(certificateReloadCheck::await)
+                    .ifPresent(problem -> {
+                        throw new CtlException(ExitCode.FAILURE, problem);
+                    });
         }
     }
 
     /** With a restart, because a connection is checked only when it is made. */
     private final class RemoveOldCa implements NodeUpdate {
         @Override
-        public String words(RollingUpdateTarget node) {
+        public String describe(RollingUpdateTarget node) {
             return "restart it without the old CA";
         }
 
         @Override
-        public Duration trial() {
+        public Duration observationPeriod() {
             return Duration.ZERO;
         }
 
         @Override
-        public boolean isMade(String node) {
-            return !isTakenBack(node);
+        public boolean isApplied(String node) {
+            return !isRolledBack(node);
         }
 
         /** A member may have joined from another machine while this operation was interrupted. */
@@ -245,20 +255,20 @@ final class CaRotationSteps {
         }
 
         @Override
-        public void make(String node) {
-            on(node).distrust(CaRotationSteps.this::isFormer);
+        public void apply(String node) {
+            directoryOf(node).distrust(CaRotationSteps.this::isFormer);
         }
 
         @Override
-        public boolean isTakenBack(String node) {
-            TlsDirectory there = on(node);
-            return there.certificates(there.caFile()).stream().anyMatch(CaRotationSteps.this::isFormer);
+        public boolean isRolledBack(String node) {
+            TlsDirectory tlsDirectory = directoryOf(node);
+            return tlsDirectory.certificates(tlsDirectory.caFile()).stream().anyMatch(CaRotationSteps.this::isFormer);
         }
 
         @Override
-        public void takeBack(String node) {
+        public void rollBack(String node) {
             try {
-                on(node).trust(succession.former());
+                directoryOf(node).trust(caRotation.former());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -272,13 +282,13 @@ final class CaRotationSteps {
         }
 
         @Override
-        public boolean isProven() throws IOException {
-            return succession.former().stream().noneMatch(CaRotationSteps.this::isFormer);
+        public boolean isComplete() throws IOException {
+            return caRotation.former().stream().noneMatch(CaRotationSteps.this::isFormer);
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            succession.end();
+        public void execute(ProgressListener listener) throws IOException {
+            caRotation.finish();
         }
 
         @Override

@@ -23,35 +23,35 @@ import java.util.stream.Stream;
  * agent reads it a second or two later, and may refuse it.
  */
 final class CertificateReloadCheck {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final AgentClient agent;
-    private final Duration patience;
+    private final Duration timeout;
     private final String id;
     private final String file;
     private final String caFile;
 
-    CertificateReloadCheck(Invocation invocation, TlsDirectory there) {
-        this.agent = invocation.client().at(there.node().http()).withTimeout(ANSWER_MAX);
-        this.patience = invocation.timeout();
-        this.id = there.node().id();
-        this.file = there.nodeFile().path();
-        this.caFile = there.caFile().path();
+    CertificateReloadCheck(Invocation invocation, TlsDirectory tlsDirectory) {
+        this.agent = invocation.client().at(tlsDirectory.node().http()).withTimeout(REQUEST_TIMEOUT);
+        this.timeout = invocation.timeout();
+        this.id = tlsDirectory.node().id();
+        this.file = tlsDirectory.nodeFile().path();
+        this.caFile = tlsDirectory.caFile().path();
     }
 
     /** Whether the agent answers, and says that a port has its certificate from that file. */
-    boolean readsTheFile() {
+    boolean usesCertificateFile() {
         try {
             return agent.access().certificates().stream()
                     .anyMatch(port -> port.file().equals(file));
-        } catch (CtlException silent) {
+        } catch (CtlException unavailable) {
             return false;
         }
     }
 
     /** Whether the agent answers, and says that a port which reads the file still shows something else. */
-    boolean usesAnotherThan(X509Certificate certificate) {
+    boolean usesDifferentCertificate(X509Certificate certificate) {
         String sha256 = PemFiles.fingerprint(certificate);
         return ports().anyMatch(
                         port -> port.file().equals(file) && !port.sha256().equals(sha256));
@@ -59,22 +59,22 @@ final class CertificateReloadCheck {
 
     /** Whether the agent answers, and says that a port which reads {@code ca.pem} does not trust that CA yet. */
     boolean distrusts(X509Certificate authority) {
-        return lackOfTrust(authority).isPresent();
+        return trustProblem(authority).isPresent();
     }
 
     /** @return why it goes on distrusting that CA; empty once it trusts it, and for an agent that is down */
     Optional<String> awaitTrust(X509Certificate authority) {
-        return awaitEndOf(() -> lackOfTrust(authority));
+        return awaitResolved(() -> trustProblem(authority));
     }
 
-    private Optional<ReloadProblem> lackOfTrust(X509Certificate authority) {
+    private Optional<ReloadProblem> trustProblem(X509Certificate authority) {
         String sha256 = PemFiles.fingerprint(authority);
-        List<CertificateInUse> behind = ports().filter(
+        List<CertificateInUse> stalePorts = ports().filter(
                         port -> caFile.equals(port.caFile()) && !port.trusted().contains(sha256))
                 .toList();
-        return behind.isEmpty()
+        return stalePorts.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ReloadProblem(id + " does not trust the new CA: " + reason(behind), false));
+                : Optional.of(new ReloadProblem(id + " does not trust the new CA: " + reason(stalePorts), false));
     }
 
     /** None of an agent that does not answer: it reads its files when it starts. */
@@ -91,31 +91,31 @@ final class CertificateReloadCheck {
 
     /** @return why it does not use it, or is not known to, with what helps; empty once it does */
     Optional<String> await(X509Certificate certificate) {
-        return awaitEndOf(() -> obstacle(PemFiles.fingerprint(certificate)));
+        return awaitResolved(() -> reloadProblem(PemFiles.fingerprint(certificate)));
     }
 
-    private Optional<String> awaitEndOf(Supplier<Optional<ReloadProblem>> look) {
-        Deadline end = Deadline.in(patience);
+    private Optional<String> awaitResolved(Supplier<Optional<ReloadProblem>> check) {
+        Deadline deadline = Deadline.in(timeout);
         while (true) {
-            Optional<ReloadProblem> obstacle = look.get();
-            if (obstacle.isEmpty() || obstacle.get().lasts() || end.isOver()) {
-                return obstacle.map(ReloadProblem::words);
+            Optional<ReloadProblem> reloadProblem = check.get();
+            if (reloadProblem.isEmpty() || reloadProblem.get().lasts() || deadline.isExpired()) {
+                return reloadProblem.map(ReloadProblem::words);
             }
-            end.pause(LOOK_EVERY);
+            deadline.pause(POLL_INTERVAL);
         }
     }
 
     /** @param lasts whether waiting is of no use */
     private record ReloadProblem(String words, boolean lasts) {}
 
-    private Optional<ReloadProblem> obstacle(String sha256) {
+    private Optional<ReloadProblem> reloadProblem(String sha256) {
         List<CertificateInUse> ports;
         try {
             ports = agent.access().certificates().stream()
                     .filter(port -> port.file().equals(file) || port.sha256().equals(sha256))
                     .toList();
         } catch (CtlException e) {
-            return Optional.of(unanswered(e));
+            return Optional.of(requestProblem(e));
         }
         if (ports.isEmpty()) {
             return Optional.of(new ReloadProblem(
@@ -138,19 +138,19 @@ final class CertificateReloadCheck {
     }
 
     /** Whether this is how versions 1.0 and 1.1 answer the question. */
-    static boolean isOfOlderVersion(CtlException e) {
-        return e instanceof AgentException answer && answer.errorCode() == ErrorCode.UNKNOWN_PATH;
+    static boolean isUnsupportedByAgent(CtlException e) {
+        return e instanceof AgentException error && error.errorCode() == ErrorCode.UNKNOWN_PATH;
     }
 
     /** One whose certificate has expired can be asked again as soon as it has read the new one. */
-    private ReloadProblem unanswered(CtlException e) {
+    private ReloadProblem requestProblem(CtlException e) {
         if (e instanceof AgentException && e.exitCode() == ExitCode.ACCESS_DENIED) {
             return new ReloadProblem(
                     id + " has a new certificate, but verifying that it is in use requires an admin token:"
                             + " raftkvctl login --host " + id + "; then: raftkvctl tls show",
                     true);
         }
-        if (isOfOlderVersion(e)) {
+        if (isUnsupportedByAgent(e)) {
             return new ReloadProblem(
                     id + " runs a version that reads its new certificate only when it starts: raftkvctl node restart "
                             + id,

@@ -74,14 +74,14 @@ final class TlsAddCommand extends CtlCommand {
                     file,
                     ca,
                     PemFiles.fingerprint(issued.certificate()),
-                    TlsCommand.endMillis(issued.certificate()),
+                    TlsCommand.notAfterMillis(issued.certificate()),
                     names);
         }
 
         CommandReport report() {
             String hosts = names.isEmpty() ? "" : ", for " + String.join(", ", names);
             return CommandReport.of("Certificate", this)
-                    .line(name, " has a certificate valid until ", TlsCommand.day(notAfterMs), hosts)
+                    .line(name, " has a certificate valid until ", TlsCommand.toLocalDate(notAfterMs), hosts)
                     .line("certificate and key: ", file)
                     .line("CA: ", ca)
                     .name(name);
@@ -92,7 +92,7 @@ final class TlsAddCommand extends CtlCommand {
     protected ExitCode run(Invocation invocation) throws IOException {
         checkUsage();
         CertificateAuthority authority = ContextCaLoader.load(invocation);
-        return out == null ? onHost(invocation, authority) : inFile(invocation, authority);
+        return out == null ? installOnHost(invocation, authority) : writeToFile(invocation, authority);
     }
 
     private void checkUsage() {
@@ -121,64 +121,67 @@ final class TlsAddCommand extends CtlCommand {
         }
     }
 
-    private ExitCode inFile(Invocation invocation, CertificateAuthority authority) throws IOException {
+    private ExitCode writeToFile(Invocation invocation, CertificateAuthority authority) throws IOException {
         String name = node == null ? client : node;
         List<String> hosts = List.of();
         if (node != null) {
             SubjectAltNames names = new SubjectAltNames(node);
             invocation.context().node(node).ifPresent(names::add);
-            hosts = completed(names);
+            hosts = withExtraNames(names);
         }
-        if (!permitted(invocation, name, hosts, List.of("write certificate and key to " + out))) {
+        if (!confirm(invocation, name, hosts, List.of("write certificate and key to " + out))) {
             return ExitCode.OK;
         }
-        IssuedCertificate issued = node == null ? authority.forClient(client) : authority.forNode(node, hosts);
-        CertificateAuthority.write(out, authority.pem(issued));
+        IssuedCertificate issued =
+                node == null ? authority.issueForClient(client) : authority.issueForNode(node, hosts);
+        CertificateAuthority.writePrivate(out, authority.pem(issued));
         invocation.print(
                 IssueResult.of(name, out.toString(), authority.certificateFile().toString(), issued, hosts)
                         .report());
         if (node == null) {
-            invocation.say("this certificate also grants access to any Raft port that trusts this CA, unless the"
-                    + " node sets raft.tls.peer_name: " + CertificateAuthority.MEMBER);
+            invocation.info("this certificate also grants access to any Raft port that trusts this CA, unless the"
+                    + " node sets raft.tls.peer_name: " + CertificateAuthority.MEMBER_NAME);
         }
         return ExitCode.OK;
     }
 
-    private ExitCode onHost(Invocation invocation, CertificateAuthority authority) throws IOException {
-        TlsDirectory there = new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
-        List<String> hosts = completed(there.names(there.configuration(), there.replaced(authority)));
-        CertificateReloadCheck uptake = new CertificateReloadCheck(invocation, there);
-        String file = there.nodeFile().path();
-        String ca = there.caFile().path();
+    private ExitCode installOnHost(Invocation invocation, CertificateAuthority authority) throws IOException {
+        TlsDirectory tlsDirectory =
+                new TlsDirectory(invocation.hosts(), NodeArgument.entry(invocation.context(), node));
+        List<String> hosts = withExtraNames(
+                tlsDirectory.names(tlsDirectory.configuration(), tlsDirectory.certificateToReplace(authority)));
+        CertificateReloadCheck certificateReloadCheck = new CertificateReloadCheck(invocation, tlsDirectory);
+        String file = tlsDirectory.nodeFile().path();
+        String ca = tlsDirectory.caFile().path();
         List<String> steps = List.of(
                 node + ": add the CA to " + ca + " if it is missing", node + ": write certificate and key to " + file);
-        if (!permitted(invocation, node, hosts, steps)) {
+        if (!confirm(invocation, node, hosts, steps)) {
             return ExitCode.OK;
         }
-        IssuedCertificate issued = authority.forNode(node, hosts);
-        there.put(authority, issued);
+        IssuedCertificate issued = authority.issueForNode(node, hosts);
+        tlsDirectory.install(authority, issued);
         invocation.print(IssueResult.of(node, file, ca, issued, hosts).report());
-        if (!uptake.readsTheFile()) {
-            invocation.say(node + " does not report using this file. To enable TLS: raftkvctl access enable");
+        if (!certificateReloadCheck.usesCertificateFile()) {
+            invocation.info(node + " does not report using this file. To enable TLS: raftkvctl access enable");
             return ExitCode.OK;
         }
-        Optional<String> obstacle = uptake.await(issued.certificate());
-        obstacle.ifPresentOrElse(invocation::warn, () -> invocation.done(node + " uses the new certificate"));
-        return obstacle.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        Optional<String> problem = certificateReloadCheck.await(issued.certificate());
+        problem.ifPresentOrElse(invocation::warn, () -> invocation.success(node + " uses the new certificate"));
+        return problem.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private List<String> completed(SubjectAltNames names) {
+    private List<String> withExtraNames(SubjectAltNames names) {
         more.forEach(names::add);
         return names.all();
     }
 
-    private boolean permitted(Invocation invocation, String name, List<String> hosts, List<String> steps)
+    private boolean confirm(Invocation invocation, String name, List<String> hosts, List<String> steps)
             throws IOException {
         Plan plan = new Plan(
                 "Issue a certificate for " + name + " in "
                         + invocation.context().name(),
                 steps,
                 hosts.isEmpty() ? List.of() : List.of("the certificate is valid for " + String.join(", ", hosts)));
-        return new Confirmation(invocation, change).permitsEveryday(plan);
+        return new Confirmation(invocation, change).confirmIfProtected(plan);
     }
 }

@@ -13,11 +13,11 @@ import picocli.CommandLine.Command;
         description = "Issue, renew and show node and client certificates.",
         subcommands = {TlsInitCommand.class, TlsAddCommand.class, TlsRenewCommand.class, TlsShowCommand.class})
 public final class TlsCommand extends GroupCommand {
-    static LocalDate day(long millis) {
+    static LocalDate toLocalDate(long millis) {
         return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneId.systemDefault());
     }
 
-    static long endMillis(X509Certificate certificate) {
+    static long notAfterMillis(X509Certificate certificate) {
         return certificate.getNotAfter().getTime();
     }
 }

@@ -65,7 +65,7 @@ final class TlsInitCommand extends CtlCommand {
         }
         boolean creates = !Files.exists(directory);
         Plan plan = new Plan("Create a CA for " + context, List.of("write it to " + directory), List.of());
-        if (!creates || new Confirmation(invocation, change).permitsUnasked(plan)) {
+        if (!creates || new Confirmation(invocation, change).proceedUnlessDryRun(plan)) {
             CertificateAuthority authority =
                     creates ? CertificateAuthority.create(directory, context) : ContextCaLoader.load(invocation);
             invocation.print(report(context, authority, creates));
@@ -73,21 +73,21 @@ final class TlsInitCommand extends CtlCommand {
         return ExitCode.OK;
     }
 
-    private void replace(Invocation invocation, CaRotation succession) throws IOException {
+    private void replace(Invocation invocation, CaRotation caRotation) throws IOException {
         String context = invocation.context().name();
-        List<X509Certificate> known = succession.known();
+        List<X509Certificate> known = caRotation.known();
         Set<X509Certificate> former = new LinkedHashSet<>(known);
         former.addAll(signersOfNodes(invocation));
         if (former.isEmpty()) {
             throw new CtlException(
                     ExitCode.NOT_FOUND,
-                    "there is no CA to replace: neither " + succession.directory() + " nor a node has one",
-                    Files.exists(succession.directory())
+                    "there is no CA to replace: neither " + caRotation.directory() + " nor a node has one",
+                    Files.exists(caRotation.directory())
                             ? "move that directory away; then: raftkvctl tls init"
                             : "raftkvctl tls init");
         }
         boolean creates = former.size() > known.size() || !isUsable(invocation);
-        if (!creates && succession.former().isEmpty()) {
+        if (!creates && caRotation.former().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "the CA key of " + context + " is not lost, so you can rotate the CA without affecting clients",
@@ -95,11 +95,11 @@ final class TlsInitCommand extends CtlCommand {
         }
         if (creates) {
             List<X509Certificate> replaced = List.copyOf(former);
-            if (!new Confirmation(invocation, change).permits(plan(context, succession, replaced))) {
+            if (!new Confirmation(invocation, change).confirm(plan(context, caRotation, replaced))) {
                 return;
             }
-            CertificateAuthority.makeDirectory(succession.directory());
-            succession.begin(CertificateAuthority.successor(context, replaced), replaced, Optional.empty());
+            CertificateAuthority.makeDirectory(caRotation.directory());
+            caRotation.begin(CertificateAuthority.createSuccessor(context, replaced), replaced, Optional.empty());
         }
         invocation.print(report(context, ContextCaLoader.load(invocation), creates)
                 .line("the nodes still use the old CA; continue with: ", CertificateAuthority.ROTATE_COMMAND));
@@ -122,37 +122,37 @@ final class TlsInitCommand extends CtlCommand {
         try {
             ContextCaLoader.load(invocation);
             return true;
-        } catch (CtlException lost) {
+        } catch (CtlException unusable) {
             return false;
         }
     }
 
-    private static Plan plan(String context, CaRotation succession, List<X509Certificate> former) {
+    private static Plan plan(String context, CaRotation caRotation, List<X509Certificate> former) {
         List<String> names = former.stream().map(CertificateNames::issuer).toList();
         return new Plan(
                 "Create a CA for " + context + " to replace " + String.join(", ", names),
-                List.of("write it to " + succession.directory() + "; ca.pem will contain the old and the new CA"),
+                List.of("write it to " + caRotation.directory() + "; ca.pem will contain the old and the new CA"),
                 List.of(
                         "no node is changed yet, and no key is deleted",
                         "every client needs the new ca.pem before the nodes can switch to the new CA"));
     }
 
     private static CommandReport report(String context, CertificateAuthority authority, boolean created) {
-        X509Certificate own = authority.own().certificate();
-        InitResult made = new InitResult(
+        X509Certificate certificate = authority.own().certificate();
+        InitResult initResult = new InitResult(
                 authority.certificateFile(),
                 authority.directory().resolve(CertificateAuthority.KEY),
-                PemFiles.fingerprint(own),
-                TlsCommand.endMillis(own),
+                PemFiles.fingerprint(certificate),
+                TlsCommand.notAfterMillis(certificate),
                 created);
-        return CommandReport.of("Authority", made)
+        return CommandReport.of("Authority", initResult)
                 .line(
                         context,
                         created ? " now has a CA" : " already has a CA",
                         ", valid until ",
-                        TlsCommand.day(made.notAfterMs()))
-                .line("clients need ", made.certificate())
-                .line("keep ", made.key(), " secret, and store a copy of its directory in a safe place")
-                .name(made.certificate().toString());
+                        TlsCommand.toLocalDate(initResult.notAfterMs()))
+                .line("clients need ", initResult.certificate())
+                .line("keep ", initResult.key(), " secret, and store a copy of its directory in a safe place")
+                .name(initResult.certificate().toString());
     }
 }

@@ -88,21 +88,21 @@ final class TlsRenewCommand extends CtlCommand {
                     newCa
                             ? "--new-ca applies to all nodes, so you cannot select nodes"
                             : "--clients-ready requires --new-ca",
-                    newCa ? CertificateAuthority.ROTATE_COMMAND : CaRotationOperation.GO_ON);
+                    newCa ? CertificateAuthority.ROTATE_COMMAND : CaRotationOperation.CONTINUE_COMMAND);
         }
-        return newCa ? changeAuthority(invocation) : renew(invocation);
+        return newCa ? rotateCa(invocation) : renew(invocation);
     }
 
-    private ExitCode changeAuthority(Invocation invocation) throws IOException {
-        CaRotationParameters wanted = new CaRotationPlanner(invocation).plan(clientsReady);
+    private ExitCode rotateCa(Invocation invocation) throws IOException {
+        CaRotationParameters parameters = new CaRotationPlanner(invocation).plan(clientsReady);
         CaRotationOperation kind = new CaRotationOperation(invocation);
-        Procedure procedure = kind.procedure(wanted);
+        Procedure procedure = kind.procedure(parameters);
         Confirmation confirmation = new Confirmation(invocation, change);
         Plan plan = Plan.of(procedure);
-        if (wanted.reach() == CaRotationStage.END
-                ? confirmation.permitsRolling(plan, wanted.rolling())
-                : confirmation.permits(plan)) {
-            new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
+        if (parameters.reach() == CaRotationStage.END
+                ? confirmation.permitsRolling(plan, parameters.rolling())
+                : confirmation.confirm(plan)) {
+            new OperationRunner(invocation).executeAndPrint(kind, procedure);
         }
         return ExitCode.OK;
     }
@@ -119,7 +119,7 @@ final class TlsRenewCommand extends CtlCommand {
                         .toList();
         for (NodeEntry node : nodes) {
             try {
-                due.add(examine(invocation, authority, node));
+                due.add(prepareRenewal(invocation, authority, node));
             } catch (CtlException e) {
                 if (outcomes.size() == nodes.size() - 1) {
                     outcomes.forEach(other -> invocation.warn(other.problem()));
@@ -128,58 +128,59 @@ final class TlsRenewCommand extends CtlCommand {
                 outcomes.add(Outcome.failed(node.id(), e));
             }
         }
-        if (!new Confirmation(invocation, change).permitsEveryday(plan(invocation, due, outcomes))) {
+        if (!new Confirmation(invocation, change).confirmIfProtected(plan(invocation, due, outcomes))) {
             return ExitCode.OK;
         }
-        outcomes.addAll(Parallel.each(due, node -> renew(authority, node)));
+        outcomes.addAll(Parallel.map(due, node -> renew(authority, node)));
         outcomes.sort(Comparator.comparing(Outcome::node));
-        return conclude(invocation, outcomes);
+        return printOutcomes(invocation, outcomes);
     }
 
-    private static PendingRenewal examine(Invocation invocation, CertificateAuthority authority, NodeEntry node) {
-        TlsDirectory there = new TlsDirectory(invocation.hosts(), node);
-        Optional<X509Certificate> replaced = there.replaced(authority);
+    private static PendingRenewal prepareRenewal(
+            Invocation invocation, CertificateAuthority authority, NodeEntry node) {
+        TlsDirectory tlsDirectory = new TlsDirectory(invocation.hosts(), node);
+        Optional<X509Certificate> replaced = tlsDirectory.certificateToReplace(authority);
         if (replaced.isEmpty()) {
-            throw there.lacksCertificate();
+            throw tlsDirectory.missingCertificateError();
         }
         return new PendingRenewal(
-                there,
-                there.names(there.configuration(), replaced).all(),
-                new CertificateReloadCheck(invocation, there));
+                tlsDirectory,
+                tlsDirectory.names(tlsDirectory.configuration(), replaced).all(),
+                new CertificateReloadCheck(invocation, tlsDirectory));
     }
 
-    private static Plan plan(Invocation invocation, List<PendingRenewal> due, List<Outcome> leftOut) {
+    private static Plan plan(Invocation invocation, List<PendingRenewal> due, List<Outcome> skipped) {
         return new Plan(
                 "Renew the certificates of " + invocation.context().name(),
                 due.stream()
                         .map(node -> node.id() + ": replace "
                                 + node.there().nodeFile().path() + ", for " + String.join(", ", node.hosts()))
                         .toList(),
-                leftOut.stream().map(Outcome::problem).toList());
+                skipped.stream().map(Outcome::problem).toList());
     }
 
     private static Outcome renew(CertificateAuthority authority, PendingRenewal node) {
-        IssuedCertificate issued = authority.forNode(node.id(), node.hosts());
+        IssuedCertificate issued = authority.issueForNode(node.id(), node.hosts());
         try {
-            node.there().put(authority, issued);
+            node.there().install(authority, issued);
         } catch (CtlException e) {
             return Outcome.failed(node.id(), e);
         }
-        Optional<String> obstacle = node.uptake().await(issued.certificate());
+        Optional<String> problem = node.uptake().await(issued.certificate());
         return new Outcome(
                 node.id(),
                 PemFiles.fingerprint(issued.certificate()),
-                TlsCommand.endMillis(issued.certificate()),
-                obstacle.isEmpty(),
-                obstacle.orElse(null));
+                TlsCommand.notAfterMillis(issued.certificate()),
+                problem.isEmpty(),
+                problem.orElse(null));
     }
 
-    private static ExitCode conclude(Invocation invocation, List<Outcome> outcomes) {
+    private static ExitCode printOutcomes(Invocation invocation, List<Outcome> outcomes) {
         Table table = Table.withHeadings("NODE", "NEW CERTIFICATE", "IN USE");
         for (Outcome each : outcomes) {
             table.row(
                     each.node(),
-                    each.notAfterMs() == null ? "none" : "until " + TlsCommand.day(each.notAfterMs()),
+                    each.notAfterMs() == null ? "none" : "until " + TlsCommand.toLocalDate(each.notAfterMs()),
                     each.inUse() ? "yes" : each.notAfterMs() == null ? "no" : "not confirmed");
         }
         invocation.print(CommandReport.of("Renewal", new Renewal(outcomes))

@@ -42,7 +42,7 @@ import picocli.CommandLine.Command;
         },
         footer = {"raftkvctl tls show"})
 final class TlsShowCommand extends CtlCommand {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * @param source {@code agent} or {@code files}; {@code null} if nothing is known
@@ -55,7 +55,7 @@ final class TlsShowCommand extends CtlCommand {
     @Override
     protected ExitCode run(Invocation invocation) {
         AgentClient agents =
-                invocation.client().withTimeout(invocation.givenTimeout().orElse(ANSWER_MAX));
+                invocation.client().withTimeout(invocation.explicitTimeout().orElse(REQUEST_TIMEOUT));
         Map<String, String> urls = new TreeMap<>();
         invocation.context().nodes().forEach(node -> urls.put(node.id(), node.http()));
         try {
@@ -67,7 +67,8 @@ final class TlsShowCommand extends CtlCommand {
                 throw e;
             }
         }
-        List<NodeCertificates> nodes = Parallel.each(urls.keySet(), id -> of(invocation, id, agents.at(urls.get(id))));
+        List<NodeCertificates> nodes =
+                Parallel.map(urls.keySet(), id -> fetchCertificates(invocation, id, agents.at(urls.get(id))));
         Table table = Table.withHeadings("NODE", "PORT", "SIGNED BY", "EXPIRES", "NAMES");
         nodes.forEach(node -> addRows(table, node));
         invocation.print(CommandReport.of("CertificateList", new CertificateList(nodes))
@@ -77,45 +78,46 @@ final class TlsShowCommand extends CtlCommand {
         return nodes.stream().allMatch(node -> node.source() != null) ? ExitCode.OK : ExitCode.PARTIAL;
     }
 
-    private static NodeCertificates of(Invocation invocation, String id, AgentClient agent) {
+    private static NodeCertificates fetchCertificates(Invocation invocation, String id, AgentClient agent) {
         String problem;
         try {
             return new NodeCertificates(id, "agent", agent.access().certificates(), null);
         } catch (CtlException e) {
-            problem = CertificateReloadCheck.isOfOlderVersion(e) ? "its version is too old" : e.getMessage();
+            problem = CertificateReloadCheck.isUnsupportedByAgent(e) ? "its version is too old" : e.getMessage();
         }
         Optional<NodeEntry> entry = invocation.context().node(id);
         try {
             return entry.isEmpty()
                     ? new NodeCertificates(id, null, List.of(), problem)
                     : new NodeCertificates(
-                            id, "files", inFiles(new TlsDirectory(invocation.hosts(), entry.get())), problem);
+                            id, "files", readFromFiles(new TlsDirectory(invocation.hosts(), entry.get())), problem);
         } catch (CtlException | IOException e) {
             return new NodeCertificates(id, null, List.of(), problem + "; " + e.getMessage());
         }
     }
 
-    private static List<CertificateInUse> inFiles(TlsDirectory there) throws IOException {
-        ConfigFile configuration = there.file("config.yaml").settings();
-        List<CertificateInUse> found = new ArrayList<>();
+    private static List<CertificateInUse> readFromFiles(TlsDirectory tlsDirectory) throws IOException {
+        ConfigFile configuration = tlsDirectory.file("config.yaml").settings();
+        List<CertificateInUse> certificates = new ArrayList<>();
         for (String port : List.of("http", "raft")) {
             String section = port.equals("http") ? "tls." : "raft.tls.";
             Optional<String> file = configuration.value(section + "certificate");
             if (file.isPresent()) {
-                CertificateChain chain = there.chain(there.file(file.get()))
+                CertificateChain chain = tlsDirectory
+                        .chain(tlsDirectory.file(file.get()))
                         .orElseThrow(() -> new IOException("there is no " + file.get() + " on its host"));
                 List<X509Certificate> authorities = configuration
                         .value(section + "ca")
-                        .map(ca -> there.certificates(there.file(ca)))
+                        .map(ca -> tlsDirectory.certificates(tlsDirectory.file(ca)))
                         .orElse(List.of());
-                X509Certificate own = chain.leaf();
-                found.add(new CertificateInUse(
+                X509Certificate leaf = chain.leaf();
+                certificates.add(new CertificateInUse(
                         port,
                         file.get(),
-                        PemFiles.fingerprint(own),
-                        CertificateNames.issuer(own),
-                        CertificateNames.of(own).names(),
-                        TlsCommand.endMillis(own),
+                        PemFiles.fingerprint(leaf),
+                        CertificateNames.issuer(leaf),
+                        CertificateNames.of(leaf).names(),
+                        TlsCommand.notAfterMillis(leaf),
                         null,
                         List.of(),
                         null,
@@ -123,7 +125,7 @@ final class TlsShowCommand extends CtlCommand {
                         List.of()));
             }
         }
-        return found;
+        return certificates;
     }
 
     private static void addRows(Table table, NodeCertificates node) {
@@ -139,24 +141,25 @@ final class TlsShowCommand extends CtlCommand {
                     node.node(),
                     shared ? "both" : port.port(),
                     port.issuer(),
-                    end(port),
+                    expiryCell(port),
                     String.join(", ", port.names()));
         }
     }
 
-    private static Cell end(CertificateInUse port) {
+    private static Cell expiryCell(CertificateInUse port) {
         CertificateValidity first =
                 Objects.requireNonNullElse(port.firstToExpire(), new CertificateValidity("", 0, port.notAfterMs()));
         CertificateExpiry expiry = new CertificateExpiry(
                 port.file(), Instant.ofEpochMilli(first.notBeforeMs()), Instant.ofEpochMilli(first.notAfterMs()));
         Instant now = Instant.now();
-        Duration left = expiry.remaining(now);
-        String day = TlsCommand.day(first.notAfterMs()).toString();
+        Duration remaining = expiry.remaining(now);
+        String day = TlsCommand.toLocalDate(first.notAfterMs()).toString();
         String cause = first.notAfterMs() < port.notAfterMs() ? ", limited by " + first.subject() : "";
-        if (left.isNegative()) {
+        if (remaining.isNegative()) {
             return Cell.of(day + " (expired)" + cause, TextStyle.BAD);
         }
-        String text = day + " (in " + (left.toDays() < 2 ? left.toHours() + " h)" : left.toDays() + " days)") + cause;
+        String text = day + " (in "
+                + (remaining.toDays() < 2 ? remaining.toHours() + " h)" : remaining.toDays() + " days)") + cause;
         return expiry.isWithin(CertificateExpiryThreshold.WARNING, now)
                 ? Cell.of(text, TextStyle.WARNING)
                 : Cell.of(text);

@@ -77,20 +77,23 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
-            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPackage(rolling.ids(), agent);
+            UpgradePreflightResult upgradePreflightResult =
+                    new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
             Table table =
                     Table.of(Column.left("NODE"), Column.left("RUNS"), Column.left("WOULD RUN"), Column.left("CHANGE"));
-            findings.exchanges()
+            upgradePreflightResult
+                    .exchanges()
                     .forEach(each -> table.row(
                             each.node(),
                             each.running(),
                             each.version() + " (" + each.revision() + ")",
                             each.isNeeded() ? "yes" : "no, already installed"));
             Plan steps = dueCertificates(invocation)
-                    .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, findings)));
-            CommandReport report = CommandReport.of("UpgradePlan", new NodePlan(findings.exchanges(), steps))
+                    .addedTo(Plan.of(new UpgradeOperation(invocation).procedure(rolling, upgradePreflightResult)));
+            CommandReport report = CommandReport.of(
+                            "UpgradePlan", new NodePlan(upgradePreflightResult.exchanges(), steps))
                     .table(table)
                     .line(steps.title());
             invocation.print(steps.addTo(report).names(rolling.ids()));
@@ -129,14 +132,21 @@ public final class UpgradeCommand extends GroupCommand {
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
             AgentPackage agent = subject.agent();
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             RollingUpdate rolling = planRestarts(invocation, status, subject.nodes);
-            Optional<RequiredBackup> need = backup.need(invocation, status);
-            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPackage(rolling.ids(), agent);
-            if (findings.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
-                invocation.say("this build is already installed on every node; the nodes are restarted anyway");
+            Optional<RequiredBackup> need = backup.requiredBackup(invocation, status);
+            UpgradePreflightResult upgradePreflightResult =
+                    new UpgradePreflight(invocation, status).checkPackage(rolling.ids(), agent);
+            if (upgradePreflightResult.exchanges().stream().noneMatch(BinaryReplacement::isNeeded)) {
+                invocation.info("this build is already installed on every node; the nodes are restarted anyway");
             }
-            return carryOut(invocation, change, rolling, findings, need, Optional.of(dueCertificates(invocation)));
+            return runUpgrade(
+                    invocation,
+                    change,
+                    rolling,
+                    upgradePreflightResult,
+                    need,
+                    Optional.of(dueCertificates(invocation)));
         }
     }
 
@@ -161,20 +171,21 @@ public final class UpgradeCommand extends GroupCommand {
 
         @Override
         protected ExitCode run(Invocation invocation) throws IOException {
-            OperationRunner operations = new OperationRunner(invocation);
-            Optional<String> unfinished = unfinished(invocation, operations);
+            OperationRunner operationRunner = new OperationRunner(invocation);
+            Optional<String> unfinished = unfinished(invocation, operationRunner);
             if (unfinished.isPresent()) {
-                return abort(invocation, operations, unfinished.get());
+                return abort(invocation, operationRunner, unfinished.get());
             }
-            ClusterStatus status = invocation.survey().take();
+            ClusterStatus status = invocation.survey().collect();
             RollingUpdate rolling = planRestarts(invocation, status, nodes);
-            UpgradePreflightResult findings = new UpgradePreflight(invocation, status).ofPrevious(rolling.ids());
-            return carryOut(invocation, change, rolling, findings, Optional.empty(), Optional.empty());
+            UpgradePreflightResult upgradePreflightResult =
+                    new UpgradePreflight(invocation, status).checkPrevious(rolling.ids());
+            return runUpgrade(invocation, change, rolling, upgradePreflightResult, Optional.empty(), Optional.empty());
         }
 
-        private static Optional<String> unfinished(Invocation invocation, OperationRunner operations)
+        private static Optional<String> unfinished(Invocation invocation, OperationRunner operationRunner)
                 throws IOException {
-            return operations.store().list().stream()
+            return operationRunner.store().list().stream()
                     .filter(StoredOperation::isUnfinished)
                     .filter(each -> each.operation()
                             .filter(operation -> operation.begun().kind().equals(UpgradeOperation.NAME)
@@ -187,7 +198,7 @@ public final class UpgradeCommand extends GroupCommand {
                     .findFirst();
         }
 
-        private ExitCode abort(Invocation invocation, OperationRunner operations, String id) throws IOException {
+        private ExitCode abort(Invocation invocation, OperationRunner operationRunner, String id) throws IOException {
             if (!nodes.isEmpty()) {
                 throw new CtlException(
                         ExitCode.REFUSED,
@@ -195,47 +206,48 @@ public final class UpgradeCommand extends GroupCommand {
                         "raftkvctl upgrade rollback, or continue the upgrade: raftkvctl op resume " + id);
             }
             UpgradeOperation kind = new UpgradeOperation(invocation);
-            try (LockedOperation open = operations.store().open(id, invocation::warn)) {
-                kind.requireWayBack(open.operation());
+            try (LockedOperation open = operationRunner.store().open(id, invocation::warn)) {
+                kind.requireRollbackPossible(open.operation());
                 Plan plan = new Plan(
                         "Roll back " + id + ": " + open.operation().begun().title(),
                         List.of("reinstall the previous version on each upgraded node, in reverse order"),
                         List.of());
-                if (!new Confirmation(invocation, change).permits(plan)) {
+                if (!new Confirmation(invocation, change).confirm(plan)) {
                     return ExitCode.OK;
                 }
-                Operation ended = operations.abort(kind, open);
-                invocation.done("operation " + id + " was rolled back");
+                Operation ended = operationRunner.abort(kind, open);
+                invocation.success("operation " + id + " was rolled back");
                 return ended.notUndone().isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
             }
         }
     }
 
-    private static ExitCode carryOut(
+    private static ExitCode runUpgrade(
             Invocation invocation,
             ChangeOptions change,
             RollingUpdate rolling,
-            UpgradePreflightResult findings,
+            UpgradePreflightResult upgradePreflightResult,
             Optional<RequiredBackup> backup,
             Optional<DueCertificateRenewal> certificates)
             throws IOException {
         UpgradeOperation kind = new UpgradeOperation(invocation);
-        Procedure procedure = kind.procedure(rolling, findings);
-        Plan own = backup.map(need -> need.before(Plan.of(procedure))).orElseGet(() -> Plan.of(procedure));
-        Plan plan = certificates.map(due -> due.addedTo(own)).orElse(own);
+        Procedure procedure = kind.procedure(rolling, upgradePreflightResult);
+        Plan basePlan = backup.map(requiredBackup -> requiredBackup.prependTo(Plan.of(procedure)))
+                .orElseGet(() -> Plan.of(procedure));
+        Plan plan = certificates.map(due -> due.addedTo(basePlan)).orElse(basePlan);
         if (!new Confirmation(invocation, change).permitsRolling(plan, rolling)) {
             return ExitCode.OK;
         }
         if (backup.isPresent()) {
-            backup.get().make(invocation);
+            backup.get().create(invocation);
         }
         certificates.ifPresent(DueCertificateRenewal::renew);
-        new OperationRunner(invocation).carryOutAndPrint(kind, procedure);
+        new OperationRunner(invocation).executeAndPrint(kind, procedure);
         return ExitCode.OK;
     }
 
     private static RollingUpdate planRestarts(Invocation invocation, ClusterStatus status, List<String> only) {
-        List<String> ids = RollingUpdate.chosen(invocation.context().name(), invocation.output(), status, only);
+        List<String> ids = RollingUpdate.selectNodes(invocation.context().name(), invocation.output(), status, only);
         return RollingUpdate.plan(
                 invocation.context().name(),
                 invocation.cluster(),

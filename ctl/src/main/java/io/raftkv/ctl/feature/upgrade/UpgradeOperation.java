@@ -28,11 +28,11 @@ import java.util.Optional;
 /** {@code upgrade run} and {@code upgrade rollback}: other programs for the agents, one node after another. */
 public final class UpgradeOperation implements OperationKind {
     static final String NAME = "upgrade";
-    private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
     /** An unattended update of the whole host takes minutes. */
-    private static final Duration PACKAGES_MAX = Duration.ofMinutes(5);
+    private static final Duration PACKAGE_LOCK_TIMEOUT = Duration.ofMinutes(5);
 
-    private static final String CLOSING =
+    private static final String ROLLBACK_WARNING =
             "rollback becomes impossible once a client uses a TTL or a session. Before that happens,"
                     + " update the CLI on the hosts that create backups, because its version 1.1 cannot read the"
                     + " later backups";
@@ -60,8 +60,8 @@ public final class UpgradeOperation implements OperationKind {
             return Procedure.readParameters(json, Parameters.class);
         }
 
-        Optional<String> closing() {
-            return onRequest.isEmpty() ? Optional.empty() : Optional.of(CLOSING);
+        Optional<String> rollbackWarning() {
+            return onRequest.isEmpty() ? Optional.empty() : Optional.of(ROLLBACK_WARNING);
         }
 
         RollingUpdate rolling() {
@@ -80,10 +80,13 @@ public final class UpgradeOperation implements OperationKind {
     private record UpgradeResult(
             String cluster, List<String> nodes, String version, String revision, long durationMs, String wayBack) {}
 
-    Procedure procedure(RollingUpdate rolling, UpgradePreflightResult findings) {
+    Procedure procedure(RollingUpdate rolling, UpgradePreflightResult upgradePreflightResult) {
         Parameters parameters = new Parameters(
-                rolling.toJson(), findings.exchanges(), findings.oneWay().orElse(null), findings.onRequest());
-        return procedure(parameters, findings.exceptions());
+                rolling.toJson(),
+                upgradePreflightResult.exchanges(),
+                upgradePreflightResult.oneWay().orElse(null),
+                upgradePreflightResult.onRequest());
+        return procedure(parameters, upgradePreflightResult.exceptions());
     }
 
     /** @param exceptions for whoever is asked to confirm it */
@@ -97,7 +100,7 @@ public final class UpgradeOperation implements OperationKind {
         } else {
             consequences.add(parameters.oneWay());
         }
-        parameters.closing().ifPresent(consequences::add);
+        parameters.rollbackWarning().ifPresent(consequences::add);
         return new Procedure(
                 NAME,
                 title(rolling, parameters.exchanges().get(0)),
@@ -125,14 +128,14 @@ public final class UpgradeOperation implements OperationKind {
 
     /** Once all nodes have the new program and the lease has run out, a client can close the way of an unfinished upgrade. */
     @Override
-    public void requireWayBack(Operation operation) {
+    public void requireRollbackPossible(Operation operation) {
         Parameters parameters = Parameters.of(operation.begun().parameters());
         if (parameters.onRequest().isEmpty()) {
             return;
         }
-        for (NodeStatus node : invocation.survey().take().nodes()) {
+        for (NodeStatus node : invocation.survey().collect().nodes()) {
             if (node.isUp()) {
-                UpgradePreflight.requireUnused(
+                UpgradePreflight.requireTtlCompatible(
                         node.id(),
                         invocation.client().at(node.http()).version(),
                         (format, version) ->
@@ -143,10 +146,10 @@ public final class UpgradeOperation implements OperationKind {
     }
 
     @Override
-    public void tidy(Operation ended) {
+    public void cleanUp(Operation ended) {
         Parameters.of(ended.begun().parameters())
                 .exchanges()
-                .forEach(each -> software(each.node()).tidy());
+                .forEach(each -> software(each.node()).prune());
     }
 
     @Override
@@ -163,15 +166,15 @@ public final class UpgradeOperation implements OperationKind {
                                 first.version(),
                                 first.revision(),
                                 millis,
-                                parameters.closing().orElse(null)))
+                                parameters.rollbackWarning().orElse(null)))
                 .line(
                         String.join(", ", rolling.ids()),
                         " of ",
                         rolling.cluster(),
                         " run raftkv-agent " + first.version() + " (" + first.revision() + ")  ",
-                        HumanDuration.of(Duration.ofMillis(millis)))
+                        HumanDuration.format(Duration.ofMillis(millis)))
                 .names(rolling.ids());
-        parameters.closing().ifPresent(words -> report.sentence(0, words));
+        parameters.rollbackWarning().ifPresent(warning -> report.wrappedLine(0, warning));
         return report;
     }
 
@@ -192,46 +195,48 @@ public final class UpgradeOperation implements OperationKind {
         }
 
         @Override
-        public String words(RollingUpdateTarget node) {
+        public String describe(RollingUpdateTarget node) {
             return "install raftkv-agent " + parameters.exchanges().get(0).version();
         }
 
         @Override
-        public boolean isMade(String node) {
-            return software(node).has(parameters.of(node).to());
+        public boolean isApplied(String node) {
+            return software(node).isInstalled(parameters.of(node).to());
         }
 
         @Override
         public void prepare(String node) {
-            software(node).awaitTurn(parameters.of(node).to(), PACKAGES_MAX);
+            software(node).awaitPackageManager(parameters.of(node).to(), PACKAGE_LOCK_TIMEOUT);
         }
 
         @Override
-        public void make(String node) {
-            software(node).install(parameters.of(node).to(), INSTALL_MAX);
+        public void apply(String node) {
+            software(node).install(parameters.of(node).to(), INSTALL_TIMEOUT);
         }
 
         @Override
-        public boolean isTakenBack(String node) {
-            return software(node).has(parameters.of(node).from());
+        public boolean isRolledBack(String node) {
+            return software(node).isInstalled(parameters.of(node).from());
         }
 
         @Override
-        public void takeBack(String node) {
-            software(node).install(parameters.of(node).from(), INSTALL_MAX);
+        public void rollBack(String node) {
+            software(node).install(parameters.of(node).from(), INSTALL_TIMEOUT);
         }
 
         /** The service may start another program than the one that was installed: its unit says which. */
         @Override
-        public void require(String node) {
-            BinaryReplacement exchange = parameters.of(node);
-            VersionResponse runs =
+        public void verify(String node) {
+            BinaryReplacement binaryReplacement = parameters.of(node);
+            VersionResponse running =
                     invocation.client().at(entry(invocation, node).http()).version();
-            if (!runs.version().equals(exchange.version()) || !runs.revision().equals(exchange.revision())) {
+            if (!running.version().equals(binaryReplacement.version())
+                    || !running.revision().equals(binaryReplacement.revision())) {
                 throw new CtlException(
                         ExitCode.FAILURE,
-                        node + " runs raftkv-agent " + runs.version() + " (" + runs.revision()
-                                + ") instead of the installed " + exchange.version() + " (" + exchange.revision()
+                        node + " runs raftkv-agent " + running.version() + " (" + running.revision()
+                                + ") instead of the installed " + binaryReplacement.version() + " ("
+                                + binaryReplacement.revision()
                                 + ")",
                         "run systemctl cat raftkv on its host to see which binary the service starts");
             }

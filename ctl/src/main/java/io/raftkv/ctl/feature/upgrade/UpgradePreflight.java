@@ -29,7 +29,7 @@ import java.util.function.Function;
  * configuration, and with the formats of its data.
  */
 final class UpgradePreflight {
-    private static final Duration COPY_MAX = Duration.ofMinutes(10);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
 
     private final Invocation invocation;
     private final ClusterStatus status;
@@ -40,28 +40,32 @@ final class UpgradePreflight {
     }
 
     /** Brings the package to all these nodes, and asks its program there. */
-    UpgradePreflightResult ofPackage(List<String> nodes, AgentPackage brought) {
-        Duration timeout = invocation.givenTimeout().orElse(COPY_MAX);
-        return look(nodes, "copying " + brought.name() + " to the nodes", software -> software.bring(brought, timeout));
+    UpgradePreflightResult checkPackage(List<String> nodes, AgentPackage agentPackage) {
+        Duration timeout = invocation.explicitTimeout().orElse(COPY_TIMEOUT);
+        return check(
+                nodes,
+                "copying " + agentPackage.name() + " to the nodes",
+                agentInstallation -> agentInstallation.stage(agentPackage, timeout));
     }
 
     /** Of the programs that the nodes had before their last upgrade. */
-    UpgradePreflightResult ofPrevious(List<String> nodes) {
-        return look(
+    UpgradePreflightResult checkPrevious(List<String> nodes) {
+        return check(
                 nodes,
                 "checking the previous versions",
-                software -> software.previous().orElse(""));
+                agentInstallation -> agentInstallation.previous().orElse(""));
     }
 
-    private UpgradePreflightResult look(List<String> nodes, String what, Function<AgentInstallation, String> target) {
+    private UpgradePreflightResult check(
+            List<String> nodes, String progressLabel, Function<AgentInstallation, String> target) {
         List<BinaryReplacement> exchanges;
         Map<String, String> unreadable = new ConcurrentSkipListMap<>();
         Map<String, Integer> onRequest = new ConcurrentSkipListMap<>();
-        try (ProgressBar progress = invocation.output().waiting(what)) {
-            exchanges = Parallel.each(nodes, node -> {
-                BinaryReplacement exchange = look(node, target, unreadable, onRequest);
+        try (ProgressBar progress = invocation.output().waiting(progressLabel)) {
+            exchanges = Parallel.map(nodes, node -> {
+                BinaryReplacement binaryReplacement = check(node, target, unreadable, onRequest);
                 progress.note(node + " is ready");
-                return exchange;
+                return binaryReplacement;
             });
         }
         Optional<String> oneWay = unreadable.isEmpty()
@@ -72,16 +76,16 @@ final class UpgradePreflight {
     }
 
     private List<String> exceptions(List<BinaryReplacement> exchanges) {
-        Map<String, String> nodesByWords = new TreeMap<>();
-        for (BinaryReplacement exchange : exchanges) {
-            if (exchange.isNeeded()) {
-                software(exchange.node())
-                        .exceptions(exchange.to())
-                        .forEach(words ->
-                                nodesByWords.merge(words, exchange.node(), (some, more) -> some + ", " + more));
+        Map<String, String> nodesByMessage = new TreeMap<>();
+        for (BinaryReplacement binaryReplacement : exchanges) {
+            if (binaryReplacement.isNeeded()) {
+                software(binaryReplacement.node())
+                        .policyOverrides(binaryReplacement.to())
+                        .forEach(message -> nodesByMessage.merge(
+                                message, binaryReplacement.node(), (some, more) -> some + ", " + more));
             }
         }
-        return nodesByWords.entrySet().stream()
+        return nodesByMessage.entrySet().stream()
                 .map(each -> each.getValue() + ": " + each.getKey())
                 .toList();
     }
@@ -93,27 +97,28 @@ final class UpgradePreflight {
                 .software();
     }
 
-    private BinaryReplacement look(
+    private BinaryReplacement check(
             String node,
             Function<AgentInstallation, String> target,
             Map<String, String> unreadable,
             Map<String, Integer> onRequest) {
-        AgentInstallation software = software(node);
-        String from = software.installed()
+        AgentInstallation agentInstallation = software(node);
+        String from = agentInstallation
+                .installed()
                 .orElseThrow(() -> new CtlException(
                         ExitCode.REFUSED,
                         node + ": no agent is installed in /usr/lib/raftkv-agent or /usr/local/bin/kvstore",
                         "install the package there first (agent/docs/install.md)"));
-        String to = target.apply(software);
-        Optional<NodeStatus> seen = status.node(node).filter(NodeStatus::isUp);
+        String to = target.apply(agentInstallation);
+        Optional<NodeStatus> liveNode = status.node(node).filter(NodeStatus::isUp);
         if (to.isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node + " has no previous version to roll back to",
                     "install that version from a package: raftkvctl upgrade run --package FILE " + node);
         }
-        software.keep();
-        AgentBinaryReport report = software.examine(to);
+        agentInstallation.saveForRollback();
+        AgentBinaryReport report = agentInstallation.inspect(to);
         BinaryFormats program = report.program();
         if (!report.problems().isEmpty()) {
             throw new CtlException(
@@ -123,10 +128,10 @@ final class UpgradePreflight {
                     "fix the configuration first: it must be valid for both versions");
         }
         Optional<VersionResponse> running =
-                seen.map(each -> invocation.client().at(each.http()).version());
-        running.ifPresent(now -> compare(node, now, program, unreadable));
+                liveNode.map(each -> invocation.client().at(each.http()).version());
+        running.ifPresent(current -> compareFormats(node, current, program, unreadable));
         if (!from.equals(to) && !program.onRequest().isEmpty()) {
-            onRequest.putAll(unreadBy(software, from, program.onRequest()));
+            onRequest.putAll(unreadableBy(agentInstallation, from, program.onRequest()));
         }
         return new BinaryReplacement(
                 node,
@@ -138,12 +143,12 @@ final class UpgradePreflight {
     }
 
     /** A running agent tells only what it writes, so its program is asked what it reads. */
-    private static Map<String, Integer> unreadBy(
-            AgentInstallation software, String mark, Map<String, Integer> formats) {
+    private static Map<String, Integer> unreadableBy(
+            AgentInstallation agentInstallation, String mark, Map<String, Integer> formats) {
         Map<String, Integer> unread = new TreeMap<>(formats);
         try {
-            BinaryFormats earlier = software.examine(mark).program();
-            unread.entrySet().removeIf(format -> earlier.reads(format.getKey(), format.getValue()));
+            BinaryFormats earlier = agentInstallation.inspect(mark).program();
+            unread.entrySet().removeIf(format -> earlier.canRead(format.getKey(), format.getValue()));
         } catch (HostException broken) {
             // An upgrade may be what mends it; nobody can count on going back to it.
         }
@@ -153,12 +158,13 @@ final class UpgradePreflight {
     /**
      * Refuses a program that cannot read what a node has written since clients began to use ttl or sessions.
      *
-     * @param isRead by that program: a format and its version
+     * @param canRead by that program: a format and its version
      * @param program for people
      */
-    static void requireUnused(String node, VersionResponse now, BiPredicate<String, Integer> isRead, String program) {
-        LegacyHealthParser.TIMED_FORMATS.forEach((format, timed) -> {
-            if (now.formats().getOrDefault(format, 0) >= timed && !isRead.test(format, timed)) {
+    static void requireTtlCompatible(
+            String node, VersionResponse current, BiPredicate<String, Integer> canRead, String program) {
+        LegacyHealthParser.TTL_FORMATS.forEach((format, timed) -> {
+            if (current.formats().getOrDefault(format, 0) >= timed && !canRead.test(format, timed)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "a TTL or a session has been used in this cluster, so " + program + " cannot read the data on "
@@ -170,11 +176,12 @@ final class UpgradePreflight {
         });
     }
 
-    static void compare(String node, VersionResponse now, BinaryFormats next, Map<String, String> unreadable) {
+    static void compareFormats(
+            String node, VersionResponse current, BinaryFormats next, Map<String, String> unreadable) {
         // First, so that nobody revokes all tokens for a way back that is closed anyway.
-        requireUnused(node, now, next::reads, "raftkv-agent " + next.version());
-        now.formats().forEach((format, written) -> {
-            if (!next.reads(format, written)) {
+        requireTtlCompatible(node, current, next::canRead, "raftkv-agent " + next.version());
+        current.formats().forEach((format, written) -> {
+            if (!next.canRead(format, written)) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         node + " writes version " + written + " of the format '" + format + "', which raftkv-agent "

@@ -34,10 +34,10 @@ public record AuditRow(
         Integer suppressed) {
     public static final String LOCAL = "local";
 
-    private static final int REFUSED = 400;
+    private static final int FIRST_ERROR_STATUS = 400;
 
     static AuditRow of(AuditEntry entry) {
-        boolean ok = entry.status() < REFUSED;
+        boolean ok = entry.status() < FIRST_ERROR_STATUS;
         String code = entry.code() == null ? "HTTP " + entry.status() : entry.code();
         String who = entry.operator() == null ? entry.principal() : entry.principal() + " (" + entry.operator() + ")";
         String from =
@@ -64,7 +64,7 @@ public record AuditRow(
     }
 
     static AuditRow of(CommandAuditEntry entry) {
-        boolean over = entry.exitCode() != null;
+        boolean finished = entry.exitCode() != null;
         String user = entry.operator().sudoUser() == null
                 ? entry.operator().user()
                 : entry.operator().user() + " (sudo by " + entry.operator().sudoUser() + ")";
@@ -78,8 +78,8 @@ public record AuditRow(
                 host,
                 String.join(" ", entry.argv()),
                 entry.context(),
-                !over ? "not ended" : entry.exitCode() == 0 ? "ok" : "exit " + entry.exitCode(),
-                over ? Boolean.valueOf(entry.exitCode() == 0) : null,
+                !finished ? "not ended" : entry.exitCode() == 0 ? "ok" : "exit " + entry.exitCode(),
+                finished ? Boolean.valueOf(entry.exitCode() == 0) : null,
                 entry.durationMillis() == null ? null : Double.valueOf(entry.durationMillis()),
                 entry.operation(),
                 null,
@@ -88,39 +88,39 @@ public record AuditRow(
     }
 
     public static List<AuditRow> ofCommands(List<CommandAuditEntry> entries) {
-        return eachCommandOnce(entries).stream().map(AuditRow::of).toList();
+        return deduplicateCommands(entries).stream().map(AuditRow::of).toList();
     }
 
     /** The line of its end or, if it is still running or was killed, the line of its start. */
-    public static List<CommandAuditEntry> eachCommandOnce(List<CommandAuditEntry> entries) {
-        Set<String> over = entries.stream()
+    public static List<CommandAuditEntry> deduplicateCommands(List<CommandAuditEntry> entries) {
+        Set<String> finished = entries.stream()
                 .filter(entry -> entry.exitCode() != null)
                 .map(CommandAuditEntry::id)
                 .collect(Collectors.toCollection(HashSet::new));
         return entries.stream()
-                .filter(entry -> entry.exitCode() != null || !over.contains(entry.id()))
+                .filter(entry -> entry.exitCode() != null || !finished.contains(entry.id()))
                 .toList();
     }
 
     public static List<AuditRow> ofAgents(List<AuditEntry> entries) {
-        return eachRequestOnce(entries).stream().map(AuditRow::of).toList();
+        return deduplicateRequests(entries).stream().map(AuditRow::of).toList();
     }
 
     /** A request that a node forwarded appears as the leader's line, if the leader has one. */
-    public static List<AuditEntry> eachRequestOnce(List<AuditEntry> entries) {
-        Set<String> carriedOut = entries.stream()
+    public static List<AuditEntry> deduplicateRequests(List<AuditEntry> entries) {
+        Set<String> executed = entries.stream()
                 .filter(entry -> entry.forwarded() == null && entry.requestId() != null)
                 .map(AuditEntry::requestId)
                 .collect(Collectors.toCollection(HashSet::new));
         return entries.stream()
-                .filter(entry -> entry.forwarded() == null || !carriedOut.contains(entry.requestId()))
+                .filter(entry -> entry.forwarded() == null || !executed.contains(entry.requestId()))
                 .toList();
     }
 
     /** Of all sources, the newest first. */
-    public static List<AuditRow> merged(List<AuditRow> some, List<AuditRow> others) {
-        List<AuditRow> rows = new ArrayList<>(some);
-        rows.addAll(others);
+    public static List<AuditRow> merge(List<AuditRow> first, List<AuditRow> second) {
+        List<AuditRow> rows = new ArrayList<>(first);
+        rows.addAll(second);
         rows.sort(Comparator.comparing((AuditRow row) -> Instant.parse(row.time()))
                 .reversed());
         return rows;

@@ -12,33 +12,37 @@ import java.util.function.Consumer;
 
 /** Records one command: when it starts, and when it is over. If the trail cannot be written, it warns once. */
 public final class CommandAudit {
-    private final UserAuditLog trail;
+    private final UserAuditLog auditLog;
     private final OperatorIdentity operator;
     private final String program;
     private final List<String> argv;
     private final Consumer<String> warn;
     private final String id = UUID.randomUUID().toString();
-    private final long begunNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private boolean warned;
 
     public CommandAudit(
-            UserAuditLog trail, OperatorIdentity operator, String program, List<String> argv, Consumer<String> warn) {
-        this.trail = trail;
+            UserAuditLog auditLog,
+            OperatorIdentity operator,
+            String program,
+            List<String> argv,
+            Consumer<String> warn) {
+        this.auditLog = auditLog;
         this.operator = operator;
         this.program = program;
         this.argv = List.copyOf(argv);
         this.warn = warn;
     }
 
-    public void begun(CommandAuditScope known) {
-        write(Phase.BEGUN, known, null, null);
+    public void recordStart(CommandAuditScope scope) {
+        write(Phase.BEGUN, scope, null, null);
     }
 
-    public void ended(CommandAuditScope known, int exitCode) {
-        write(Phase.ENDED, known, exitCode, (System.nanoTime() - begunNanos) / 1_000_000);
+    public void recordEnd(CommandAuditScope scope, int exitCode) {
+        write(Phase.ENDED, scope, exitCode, (System.nanoTime() - startNanos) / 1_000_000);
     }
 
-    private void write(Phase phase, CommandAuditScope known, Integer exitCode, Long durationMillis) {
+    private void write(Phase phase, CommandAuditScope scope, Integer exitCode, Long durationMillis) {
         CommandAuditEntry entry = new CommandAuditEntry(
                 CommandAuditEntry.VERSION,
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
@@ -47,14 +51,14 @@ public final class CommandAudit {
                 operator,
                 ProcessHandle.current().pid(),
                 program,
-                known.context(),
-                known.cluster(),
+                scope.context(),
+                scope.cluster(),
                 argv,
-                known.operation(),
+                scope.operation(),
                 exitCode,
                 durationMillis);
         try {
-            trail.append(entry);
+            auditLog.append(entry);
         } catch (IOException | RuntimeException e) {
             if (!warned) {
                 warn.accept("this command could not be recorded in the audit log: " + ErrorMessages.of(e));

@@ -17,9 +17,9 @@ import java.util.Set;
 
 /** The trails of a cluster's agents, asked for page by page. */
 public final class NodeAuditLogReader {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
-    private static final Duration PER_NODE = Duration.ofSeconds(10);
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
 
     private NodeAuditLogReader() {}
 
@@ -38,7 +38,7 @@ public final class NodeAuditLogReader {
         if (!node.isUp() || node.http() == null) {
             throw new CtlException(ExitCode.FAILURE, "it is down");
         }
-        Duration patience = timeout.compareTo(PER_NODE) < 0 ? timeout : PER_NODE;
+        Duration patience = timeout.compareTo(NODE_TIMEOUT) < 0 ? timeout : NODE_TIMEOUT;
         return read(agents.agentOf(status, node).withTimeout(patience), since, until, limit);
     }
 
@@ -52,19 +52,19 @@ public final class NodeAuditLogReader {
     }
 
     private static List<AuditEntry> read(AgentClient agent, Instant since, Instant end, int limit) {
-        Set<AuditEntry> found = new LinkedHashSet<>();
+        Set<AuditEntry> collected = new LinkedHashSet<>();
         Instant until = end;
         while (true) {
-            AuditResponse page = agent.audit(since, until, Math.min(PAGE, limit));
-            boolean news = found.addAll(page.entries());
-            if (!page.more() || !news || found.size() >= limit) {
+            AuditResponse page = agent.audit(since, until, Math.min(PAGE_SIZE, limit));
+            boolean added = collected.addAll(page.entries());
+            if (!page.more() || !added || collected.size() >= limit) {
                 break;
             }
             // Entries of one millisecond may lie on both sides of a page's end: that one is asked for again.
             until = Instant.parse(page.entries().get(page.entries().size() - 1).time())
                     .plusMillis(1);
         }
-        List<AuditEntry> entries = new ArrayList<>(found);
+        List<AuditEntry> entries = new ArrayList<>(collected);
         return entries.subList(0, Math.min(limit, entries.size()));
     }
 }

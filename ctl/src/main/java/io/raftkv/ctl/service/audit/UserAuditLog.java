@@ -41,7 +41,7 @@ public final class UserAuditLog {
                 if (!Instant.parse(entry.time()).isBefore(since)) {
                     entries.add(entry);
                 }
-            } catch (JsonProcessingException | DateTimeException | NullPointerException torn) {
+            } catch (JsonProcessingException | DateTimeException | NullPointerException malformed) {
                 return true;
             }
             return true;

@@ -22,31 +22,31 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     /** What an agent needs beside the data: the files of its engine, of its log, of its state. */
     private static final long OVERHEAD_BYTES = 128L << 20;
 
-    private static final long LEAVE_SECONDS_MAX = 10;
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 10;
 
     private final ScratchDirectory scratch;
-    private final InterruptHook interruption;
-    private final CountDownLatch left = new CountDownLatch(1);
+    private final InterruptHook interruptHook;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean interrupted;
-    private volatile Runnable first = () -> {};
+    private volatile Runnable preRemovalAction = () -> {};
 
     private TemporaryRestoreDirectory(ScratchDirectory scratch) {
         this.scratch = scratch;
-        this.interruption = InterruptHook.run(this::leave);
+        this.interruptHook = InterruptHook.run(this::onInterrupt);
     }
 
     /**
      * Makes one, after clearing away those whose process is gone.
      *
      * @param parent that exists
-     * @param cleared hears of each that was left
+     * @param onStaleRemoved hears of each that was left
      */
-    public static TemporaryRestoreDirectory claim(Path parent, Consumer<Path> cleared) throws IOException {
-        return new TemporaryRestoreDirectory(ScratchDirectory.claim(parent, cleared));
+    public static TemporaryRestoreDirectory create(Path parent, Consumer<Path> onStaleRemoved) throws IOException {
+        return new TemporaryRestoreDirectory(ScratchDirectory.create(parent, onStaleRemoved));
     }
 
     /** @throws InsufficientSpaceException before anything is written */
-    public static void requireRoom(Path parent, long contentBytes) throws IOException {
+    public static void requireDiskSpace(Path parent, long contentBytes) throws IOException {
         long usable = new LocalDisk().usableBytes(parent);
         if (usable < contentBytes + OVERHEAD_BYTES) {
             throw new InsufficientSpaceException(parent, contentBytes + OVERHEAD_BYTES, usable);
@@ -69,13 +69,13 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
      */
     public void unpack(RestorePoint point, Optional<BackupKey> key, BackupProgress progress) throws IOException {
         new BackupExtractor(new LocalDisk(), key)
-                .toStartOn()
-                .extract(point, data(), Optional.empty(), watched(progress));
+                .forDirectStart()
+                .extract(point, data(), Optional.empty(), interruptible(progress));
     }
 
     /** @param action what has to be done at Ctrl-C before the files go */
     void beforeRemoval(Runnable action) {
-        first = action;
+        preRemovalAction = action;
     }
 
     /** @throws CtlException once Ctrl-C was pressed: failures after that do not mean that the backup is bad */
@@ -86,7 +86,7 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     }
 
     /** The same, which also ends what it watches when this place is to go. */
-    public BackupProgress watched(BackupProgress progress) {
+    public BackupProgress interruptible(BackupProgress progress) {
         return (done, total) -> {
             requireUninterrupted();
             progress.progress(done, total);
@@ -94,18 +94,18 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
     }
 
     /** On Ctrl-C, while the command is at work: it is told to stop, and its files go when it has. */
-    private void leave() {
+    private void onInterrupt() {
         interrupted = true;
-        first.run();
+        preRemovalAction.run();
         try {
-            if (!left.await(LEAVE_SECONDS_MAX, TimeUnit.SECONDS)) {
+            if (!closed.await(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 scratch.remove();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException leftToTheNext) {
-            System.err.println(path() + " could not be fully removed; the next drill or key restore will remove it: "
-                    + leftToTheNext);
+        } catch (IOException failure) {
+            System.err.println(
+                    path() + " could not be fully removed; the next drill or key restore will remove it: " + failure);
         }
     }
 
@@ -114,16 +114,16 @@ public final class TemporaryRestoreDirectory implements AutoCloseable {
         try {
             scratch.close();
         } finally {
-            left.countDown();
-            interruption.close();
+            closed.countDown();
+            interruptHook.close();
         }
         if (interrupted) {
-            awaitEndOfProcess();
+            awaitProcessExit();
         }
     }
 
     /** An error caused by the interruption is neither shown nor recorded as a result. */
-    private static void awaitEndOfProcess() {
+    private static void awaitProcessExit() {
         try {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {

@@ -28,55 +28,58 @@ import javax.crypto.spec.SecretKeySpec;
 /** A real agent on a restored copy: alone, on loopback, and dead as soon as this process is. */
 public final class ThrowawayAgent implements AutoCloseable {
     /** What a program needs to run at all. Everything else could change how the agent behaves. */
-    private static final Set<String> ENVIRONMENT = Set.of("PATH", "JAVA_HOME", "LANG", "LC_ALL", "LC_CTYPE");
+    private static final Set<String> INHERITED_VARIABLES = Set.of("PATH", "JAVA_HOME", "LANG", "LC_ALL", "LC_CTYPE");
 
-    private static final String REFUSED = "raftkv-agent: refused to start: ";
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
-    private static final Duration TOKEN_VALID = Duration.ofDays(1);
+    private static final String REFUSAL_PREFIX = "raftkv-agent: refused to start: ";
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TOKEN_TTL = Duration.ofDays(1);
     private static final long POLL_MILLIS = 50;
 
-    private final TemporaryRestoreDirectory place;
+    private final TemporaryRestoreDirectory directory;
     private final Process process;
     private final Path log;
     private final AgentClient client;
 
-    private ThrowawayAgent(TemporaryRestoreDirectory place, Process process, Path log, AgentClient client) {
-        this.place = place;
+    private ThrowawayAgent(TemporaryRestoreDirectory directory, Process process, Path log, AgentClient client) {
+        this.directory = directory;
         this.process = process;
         this.log = log;
         this.client = client;
     }
 
-    public static ThrowawayAgent start(Path program, TemporaryRestoreDirectory place) throws IOException {
+    public static ThrowawayAgent start(Path agentBinary, TemporaryRestoreDirectory directory) throws IOException {
         String address = "127.0.0.1:" + FreePorts.choose(1).get(0);
         DrillCredentials access = DrillCredentials.random();
-        Path config = place.path().resolve("config.yaml");
-        Files.write(config, configuration(place, address, access)); // in a directory that only this user may enter
-        Path log = place.path().resolve("agent.log");
-        ProcessBuilder builder = new ProcessBuilder(program.toString(), "--throwaway", "--config", config.toString())
-                .directory(place.path().toFile())
+        Path config = directory.path().resolve("config.yaml");
+        Files.write(config, configuration(directory, address, access)); // in a directory that only this user may enter
+        Path log = directory.path().resolve("agent.log");
+        ProcessBuilder builder = new ProcessBuilder(
+                        agentBinary.toString(), "--throwaway", "--config", config.toString())
+                .directory(directory.path().toFile())
                 .redirectOutput(log.toFile())
                 .redirectErrorStream(true);
-        Map<String, String> needed = new TreeMap<>(builder.environment());
-        needed.keySet().retainAll(ENVIRONMENT);
-        needed.put("TMPDIR", place.path().toString());
+        Map<String, String> environment = new TreeMap<>(builder.environment());
+        environment.keySet().retainAll(INHERITED_VARIABLES);
+        environment.put("TMPDIR", directory.path().toString());
         builder.environment().clear();
-        builder.environment().putAll(needed);
+        builder.environment().putAll(environment);
         Process process = builder.start();
-        place.beforeRemoval(process::destroyForcibly);
-        String token = access.token(Instant.now().plus(TOKEN_VALID));
-        Context itself = Context.of("drill", List.of("http://" + address));
-        return new ThrowawayAgent(place, process, log, AgentClient.of(itself, Optional.of(token), ANSWER_MAX));
+        directory.beforeRemoval(process::destroyForcibly);
+        String token = access.token(Instant.now().plus(TOKEN_TTL));
+        Context context = Context.of("drill", List.of("http://" + address));
+        return new ThrowawayAgent(
+                directory, process, log, AgentClient.of(context, Optional.of(token), REQUEST_TIMEOUT));
     }
 
-    private static List<String> configuration(TemporaryRestoreDirectory place, String address, DrillCredentials access)
+    private static List<String> configuration(
+            TemporaryRestoreDirectory directory, String address, DrillCredentials access)
             throws JsonProcessingException {
         return List.of(
                 "# Temporary configuration for a backup drill.",
                 "server:",
                 "  http_addr: " + quoted(address),
                 "storage:",
-                "  data_dir: " + quoted(place.data().toString()),
+                "  data_dir: " + quoted(directory.data().toString()),
                 "  reserve: 0",
                 "wal:",
                 "  segment_size: 16MiB",
@@ -100,21 +103,21 @@ public final class ThrowawayAgent implements AutoCloseable {
     }
 
     /**
-     * @param atMost from now on
+     * @param timeout from now on
      * @throws UnrestorableException if the agent does not accept the data
      * @throws CtlException if it ended for another reason, or takes longer
      */
-    public void awaitReady(Duration atMost) throws IOException, UnrestorableException {
-        long deadlineNanos = System.nanoTime() + atMost.toNanos();
+    public void awaitReady(Duration timeout) throws IOException, UnrestorableException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (!client.isReady()) {
-            place.requireUninterrupted();
+            directory.requireUninterrupted();
             if (!process.isAlive()) {
-                throw ended();
+                throw exitFailure();
             }
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        "the restored agent is not ready after " + atMost.toSeconds() + "s; its log ends with: "
+                        "the restored agent is not ready after " + timeout.toSeconds() + "s; its log ends with: "
                                 + lastLine(),
                         "to wait longer: --timeout 1h");
             }
@@ -122,11 +125,11 @@ public final class ThrowawayAgent implements AutoCloseable {
         }
     }
 
-    private CtlException ended() throws IOException, UnrestorableException {
+    private CtlException exitFailure() throws IOException, UnrestorableException {
         for (String line : Files.readAllLines(log)) {
-            if (line.startsWith(REFUSED)) {
+            if (line.startsWith(REFUSAL_PREFIX)) {
                 throw new UnrestorableException(
-                        "an agent refuses to start on the restored data: " + line.substring(REFUSED.length()));
+                        "an agent refuses to start on the restored data: " + line.substring(REFUSAL_PREFIX.length()));
             }
         }
         return new CtlException(
@@ -188,9 +191,9 @@ public final class ThrowawayAgent implements AutoCloseable {
         }
 
         /** Lets its holder read, and nothing else. */
-        String token(Instant until) {
+        String token(Instant expiry) {
             String content = encoded("{\"alg\":\"HS256\",\"typ\":\"JWT\"}") + "."
-                    + encoded("{\"sub\":\"backup drill\",\"role\":\"read\",\"exp\":" + until.getEpochSecond() + "}");
+                    + encoded("{\"sub\":\"backup drill\",\"role\":\"read\",\"exp\":" + expiry.getEpochSecond() + "}");
             return content + "." + BASE64.encodeToString(signature(content));
         }
 

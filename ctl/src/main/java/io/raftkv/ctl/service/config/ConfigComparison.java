@@ -21,7 +21,7 @@ public final class ConfigComparison {
     private final Map<String, Map<String, ComparedSettingValue>> columns = new LinkedHashMap<>();
     private final Set<String> keys = new LinkedHashSet<>();
     private final Set<String> perNode = new LinkedHashSet<>();
-    private final Set<String> notKnown = new LinkedHashSet<>();
+    private final Set<String> unresolvedKeys = new LinkedHashSet<>();
 
     public void addNode(String node, ConfigResponse config) {
         Map<String, ComparedSettingValue> column = new LinkedHashMap<>();
@@ -36,7 +36,7 @@ public final class ConfigComparison {
         for (EffectiveSetting setting : file.settings()) {
             add(column, setting.key(), setting.perNode(), value(setting));
         }
-        notKnown.addAll(file.notKnown());
+        unresolvedKeys.addAll(file.notKnown());
         columns.put(FILE, column);
     }
 
@@ -51,31 +51,31 @@ public final class ConfigComparison {
 
     /** In the order of the agent's documentation. A key that an older agent does not know is a difference, too. */
     public List<SettingDifference> differences() {
-        List<SettingDifference> found = new ArrayList<>();
+        List<SettingDifference> differences = new ArrayList<>();
         for (String key : keys) {
             Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
             columns.forEach((column, values) -> row.put(column, values.get(key)));
             if (!isSame(key, new ArrayList<>(row.values()))) {
-                found.add(new SettingDifference(key, perNode.contains(key), row));
+                differences.add(new SettingDifference(key, perNode.contains(key), row));
             }
         }
-        return found;
+        return differences;
     }
 
     /** @param values {@code null} where an agent does not know the key */
     private boolean isSame(String key, List<ComparedSettingValue> values) {
         boolean fromFile = columns.containsKey(FILE);
-        if (fromFile && notKnown.contains(key)) {
+        if (fromFile && unresolvedKeys.contains(key)) {
             return true;
         }
         ComparedSettingValue first = values.get(0);
         return values.stream()
-                .allMatch(value -> fromFile && isLeftAlone(first, value)
+                .allMatch(value -> fromFile && isUnsetInBoth(first, value)
                         || (first == null) == (value == null) && Objects.equals(text(first), text(value)));
     }
 
     /** Not in the file, and neither set on the node; an older agent does not even know it. */
-    private static boolean isLeftAlone(ComparedSettingValue inFile, ComparedSettingValue onNode) {
+    private static boolean isUnsetInBoth(ComparedSettingValue inFile, ComparedSettingValue onNode) {
         return onNode == null ? DEFAULT.equals(inFile.source()) : bothDefault(inFile, onNode);
     }
 
@@ -86,7 +86,7 @@ public final class ConfigComparison {
 
     /** What a restart would change on one node, because the file on its host has changed since it was started. */
     public static List<SettingDifference> pending(String node, ConfigResponse running, ConfigFile onHost) {
-        List<SettingDifference> found = new ArrayList<>();
+        List<SettingDifference> differences = new ArrayList<>();
         Map<String, EffectiveSetting> written = new LinkedHashMap<>();
         onHost.settings().forEach(setting -> written.put(setting.key(), setting));
         for (ReportedSetting setting : running.settings()) {
@@ -96,16 +96,16 @@ public final class ConfigComparison {
             if (inFile == null || overridden || onHost.notKnown().contains(setting.key())) {
                 continue;
             }
-            ComparedSettingValue now = value(setting);
-            ComparedSettingValue then = value(inFile);
-            if (!bothDefault(now, then) && !Objects.equals(now.value(), then.value())) {
+            ComparedSettingValue active = value(setting);
+            ComparedSettingValue afterRestart = value(inFile);
+            if (!bothDefault(active, afterRestart) && !Objects.equals(active.value(), afterRestart.value())) {
                 Map<String, ComparedSettingValue> row = new LinkedHashMap<>();
-                row.put(node, now);
-                row.put(FILE, then);
-                found.add(new SettingDifference(setting.key(), setting.perNode(), row));
+                row.put(node, active);
+                row.put(FILE, afterRestart);
+                differences.add(new SettingDifference(setting.key(), setting.perNode(), row));
             }
         }
-        return found;
+        return differences;
     }
 
     private static String text(ComparedSettingValue value) {

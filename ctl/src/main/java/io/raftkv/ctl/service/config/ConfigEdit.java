@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 public record ConfigEdit(String key, String value) {
     private static final int INDENT = 2;
 
-    public String words() {
+    public String describe() {
         return value == null ? "unset " + key : "set " + key + "=" + value;
     }
 
@@ -47,7 +47,7 @@ public record ConfigEdit(String key, String value) {
         } catch (YAMLException | IndexOutOfBoundsException e) {
             throw new CtlException(ExitCode.USAGE, name + " is not valid YAML: " + e.getMessage(), null, e);
         }
-        requireOnlyThat(name, text, changed, edits);
+        requireNoOtherChanges(name, text, changed, edits);
         return changed;
     }
 
@@ -64,12 +64,12 @@ public record ConfigEdit(String key, String value) {
             if (entry.isEmpty()) {
                 break;
             }
-            Node found = entry.get().getValueNode();
+            Node valueNode = entry.get().getValueNode();
             if (depth == path.size() - 1) {
-                exchange(lines, entry.get());
+                replaceEntry(lines, entry.get());
                 return String.join("\n", lines);
             }
-            if (!(found instanceof MappingNode next) || next.getValue().isEmpty()) {
+            if (!(valueNode instanceof MappingNode next) || next.getValue().isEmpty()) {
                 if (value != null) {
                     int line = entry.get().getKeyNode().getStartMark().getLine();
                     lines.set(line, lines.get(line).replaceFirst(":.*$", ":"));
@@ -77,7 +77,7 @@ public record ConfigEdit(String key, String value) {
                 }
                 return String.join("\n", lines);
             }
-            if (next.getFlowStyle() == FlowStyle.FLOW && needsLines(next, path.subList(depth + 1, path.size()))) {
+            if (next.getFlowStyle() == FlowStyle.FLOW && addsOrRemovesKey(next, path.subList(depth + 1, path.size()))) {
                 return apply(asBlock(text, entry.get(), next));
             }
             parent = next;
@@ -93,21 +93,22 @@ public record ConfigEdit(String key, String value) {
     }
 
     /** Whether a key has to be added or taken out there, and not only its value changed. */
-    private boolean needsLines(MappingNode section, List<String> path) {
-        Optional<Node> found = Optional.of(section);
+    private boolean addsOrRemovesKey(MappingNode section, List<String> path) {
+        Optional<Node> valueNode = Optional.of(section);
         for (String name : path) {
-            found = found.filter(MappingNode.class::isInstance)
+            valueNode = valueNode
+                    .filter(MappingNode.class::isInstance)
                     .flatMap(mapping -> entry((MappingNode) mapping, name))
                     .map(NodeTuple::getValueNode);
         }
-        return found.isPresent() == (value == null);
+        return valueNode.isPresent() == (value == null);
     }
 
     /** A section in braces, written with a line for each key. */
-    private static String asBlock(String text, NodeTuple section, MappingNode inBraces) {
+    private static String asBlock(String text, NodeTuple section, MappingNode flowMapping) {
         StringBuilder block = new StringBuilder(
-                text.substring(0, offset(text, inBraces.getStartMark())).stripTrailing());
-        for (NodeTuple each : inBraces.getValue()) {
+                text.substring(0, offset(text, flowMapping.getStartMark())).stripTrailing());
+        for (NodeTuple each : flowMapping.getValue()) {
             block.append('\n')
                     .append(" ".repeat(column(section) + INDENT))
                     .append(
@@ -115,7 +116,7 @@ public record ConfigEdit(String key, String value) {
                             offset(text, each.getKeyNode().getStartMark()),
                             offset(text, each.getValueNode().getEndMark()));
         }
-        return block + text.substring(offset(text, inBraces.getEndMark()));
+        return block + text.substring(offset(text, flowMapping.getEndMark()));
     }
 
     private static int offset(String text, Mark mark) {
@@ -135,8 +136,8 @@ public record ConfigEdit(String key, String value) {
 
     /** Before the empty line that ends a text. */
     private static int end(List<String> lines) {
-        boolean closed = lines.get(lines.size() - 1).isEmpty();
-        return closed ? lines.size() - 1 : lines.size();
+        boolean endsWithNewline = lines.get(lines.size() - 1).isEmpty();
+        return endsWithNewline ? lines.size() - 1 : lines.size();
     }
 
     /** Of a block without the comments behind it, which the parser counts in. */
@@ -154,7 +155,7 @@ public record ConfigEdit(String key, String value) {
         return node.getEndMark().getLine();
     }
 
-    private void exchange(List<String> lines, NodeTuple entry) {
+    private void replaceEntry(List<String> lines, NodeTuple entry) {
         Node old = entry.getValueNode();
         int first = entry.getKeyNode().getStartMark().getLine();
         if (value == null) {
@@ -163,8 +164,9 @@ public record ConfigEdit(String key, String value) {
         }
         String line = lines.get(first);
         boolean empty = old.getStartMark().getIndex() == old.getEndMark().getIndex();
-        boolean here = old.getStartMark().getLine() == first && old.getEndMark().getLine() == first;
-        if (here && !empty) {
+        boolean singleLine =
+                old.getStartMark().getLine() == first && old.getEndMark().getLine() == first;
+        if (singleLine && !empty) {
             lines.set(
                     first,
                     line.substring(0, old.getStartMark().getColumn())
@@ -203,7 +205,7 @@ public record ConfigEdit(String key, String value) {
     }
 
     /** Whatever the layout was, the agent's own reader has the last word. */
-    private static void requireOnlyThat(String name, String text, String changed, List<ConfigEdit> edits) {
+    private static void requireNoOtherChanges(String name, String text, String changed, List<ConfigEdit> edits) {
         ConfigFile after = read(name, changed);
         if (!after.problems().isEmpty()) {
             throw new CtlException(
@@ -214,9 +216,9 @@ public record ConfigEdit(String key, String value) {
         Map<String, EffectiveSetting> before = new HashMap<>();
         read(name, text).settings().forEach(setting -> before.put(setting.key(), setting));
         for (EffectiveSetting setting : after.settings()) {
-            boolean meant = edits.stream().anyMatch(edit -> edit.key().equals(setting.key()));
+            boolean edited = edits.stream().anyMatch(edit -> edit.key().equals(setting.key()));
             boolean same = before.get(setting.key()).value().equals(setting.value());
-            if (!meant && !same) {
+            if (!edited && !same) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         name + " cannot be edited automatically because of its YAML structure: " + setting.key()

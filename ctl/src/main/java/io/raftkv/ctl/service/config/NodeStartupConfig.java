@@ -25,34 +25,35 @@ import java.util.stream.Stream;
  * @param file where most of it stands
  */
 public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings next) {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
     private static final String PACKAGED_FILE = "/etc/raftkv/config.yaml";
     private static final String JOIN_PATH = "/cluster/join";
 
     public static NodeStartupConfig of(AgentClient client, Hosts hosts, Output output, NodeEntry node) {
         Optional<ConfigResponse> running = running(client, node);
-        String file = running.map(ConfigResponse::file).orElseGet(() -> usualFile(hosts, node));
+        String file = running.map(ConfigResponse::file).orElseGet(() -> defaultFile(hosts, node));
         NextStartSettings next =
-                new NextStartSettings(running, file == null ? Optional.empty() : onHost(hosts, output, node, file));
+                new NextStartSettings(running, file == null ? Optional.empty() : hostConfig(hosts, output, node, file));
         return new NodeStartupConfig(node, file == null ? "its configuration" : file, next);
     }
 
     private static Optional<ConfigResponse> running(AgentClient client, NodeEntry node) {
         try {
-            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
-        } catch (CtlException downOrNotForThisUser) {
+            return Optional.of(
+                    client.at(node.http()).withTimeout(RESPONSE_TIMEOUT).config());
+        } catch (CtlException unavailable) {
             return Optional.empty();
         }
     }
 
-    private static String usualFile(Hosts hosts, NodeEntry node) {
+    private static String defaultFile(Hosts hosts, NodeEntry node) {
         return hosts.isPlayground(node)
                 ? node.dataDirectory().resolveSibling("config.yaml").toString()
                 : PACKAGED_FILE;
     }
 
     /** @return empty when it cannot be read: then the node itself will say what it lacks */
-    private static Optional<ConfigFile> onHost(Hosts hosts, Output output, NodeEntry node, String file) {
+    private static Optional<ConfigFile> hostConfig(Hosts hosts, Output output, NodeEntry node, String file) {
         try {
             return Optional.of(new RemoteFile(hosts.host(node), file).settings());
         } catch (CtlException notReadable) {
@@ -67,9 +68,9 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
 
     /** Whom it would ask for admission. */
     public NodeJoinSettings joiner() {
-        List<String> asks =
+        List<String> joinUrls =
                 next.value("raft.join_addr").map(NodeStartupConfig::urls).orElse(null);
-        return new NodeJoinSettings(node.id(), url(node), asks, file);
+        return new NodeJoinSettings(node.id(), url(node), joinUrls, file);
     }
 
     /** As {@link NodeJoinSettings} compares them. */
@@ -99,24 +100,24 @@ public record NodeStartupConfig(NodeEntry node, String file, NextStartSettings n
      * environment and command line, which a restart repeats.
      */
     public static final class NextStartSettings {
-        private static final Set<String> OVER_THE_FILE = Set.of("environment", "flag");
+        private static final Set<String> OVERRIDING_SOURCES = Set.of("environment", "flag");
 
         private final Map<String, Optional<String>> values = new HashMap<>();
 
         /**
          * @param running what is in force now; empty when the node is down
-         * @param onHost empty when it could not be read: then what is in force counts
+         * @param hostConfig empty when it could not be read: then what is in force counts
          */
-        public NextStartSettings(Optional<ConfigResponse> running, Optional<ConfigFile> onHost) {
+        public NextStartSettings(Optional<ConfigResponse> running, Optional<ConfigFile> hostConfig) {
             running.ifPresent(config -> config.settings().stream()
-                    .filter(setting -> onHost.isEmpty() || OVER_THE_FILE.contains(setting.source()))
+                    .filter(setting -> hostConfig.isEmpty() || OVERRIDING_SOURCES.contains(setting.source()))
                     .forEach(setting -> values.put(setting.key(), Optional.ofNullable(setting.value()))));
-            onHost.ifPresent(file -> file.settings().stream()
+            hostConfig.ifPresent(file -> file.settings().stream()
                     .filter(setting -> !file.notKnown().contains(setting.key()))
-                    .forEach(this::addWritten));
+                    .forEach(this::addFileSetting));
         }
 
-        private void addWritten(EffectiveSetting setting) {
+        private void addFileSetting(EffectiveSetting setting) {
             values.putIfAbsent(setting.key(), setting.value());
         }
 

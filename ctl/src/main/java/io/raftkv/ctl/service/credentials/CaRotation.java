@@ -28,13 +28,16 @@ public record CaRotation(Path directory) {
 
     /** @return the CAs that are being replaced; empty if no change is under way */
     public List<X509Certificate> former() throws IOException {
-        List<X509Certificate> listed = listed(FORMER);
-        return listed.isEmpty() || current().filter(listed::contains).isPresent() ? List.of() : listed;
+        List<X509Certificate> certificates = certificates(FORMER);
+        return certificates.isEmpty()
+                        || current().filter(certificates::contains).isPresent()
+                ? List.of()
+                : certificates;
     }
 
     /** Whom nodes may trust because of this directory, as far as its files can still be read. */
     public List<X509Certificate> known() {
-        return Stream.concat(current().stream(), legible(FORMER).stream())
+        return Stream.concat(current().stream(), readOrEmpty(FORMER).stream())
                 .distinct()
                 .toList();
     }
@@ -48,32 +51,34 @@ public record CaRotation(Path directory) {
             throws IOException {
         publish(FORMER, former);
         if (cross.isPresent()) {
-            publish(CertificateAuthority.CROSS, joined(List.of(cross.get()), listed(CertificateAuthority.CROSS)));
+            publish(
+                    CertificateAuthority.CROSS_CERTIFICATES,
+                    union(List.of(cross.get()), certificates(CertificateAuthority.CROSS_CERTIFICATES)));
         }
-        install(next, joined(former, legible(CertificateAuthority.CERTIFICATE)));
+        install(next, union(former, readOrEmpty(CertificateAuthority.CERTIFICATE)));
     }
 
     /** The one before signs again. */
-    public void takeBack() throws IOException {
-        for (X509Certificate before : former()) {
-            List<X509Certificate> others = listed(CertificateAuthority.CERTIFICATE);
+    public void rollBack() throws IOException {
+        for (X509Certificate previous : former()) {
+            List<X509Certificate> others = certificates(CertificateAuthority.CERTIFICATE);
             install(
-                    new IssuedCertificate(before, PemFiles.privateKey(retired(before))),
+                    new IssuedCertificate(previous, PemFiles.privateKey(retired(previous))),
                     others.subList(1, others.size()));
         }
         delete(FORMER);
     }
 
     /** Leaves those that were replaced out of {@code ca.pem}. */
-    public void end() throws IOException {
-        List<X509Certificate> kept = new ArrayList<>(listed(CertificateAuthority.CERTIFICATE));
+    public void finish() throws IOException {
+        List<X509Certificate> kept = new ArrayList<>(certificates(CertificateAuthority.CERTIFICATE));
         kept.removeAll(former());
         publish(CertificateAuthority.CERTIFICATE, kept);
         delete(FORMER);
     }
 
     /** Puts the key in place, if a process ended after it had written the certificate. */
-    void settle() throws IOException {
+    void activatePendingKey() throws IOException {
         Path next = directory.resolve(NEXT_KEY);
         Optional<X509Certificate> own = current();
         if (Files.exists(next) && own.isPresent() && PemFiles.isPair(own.get(), PemFiles.privateKey(next))) {
@@ -83,15 +88,15 @@ public record CaRotation(Path directory) {
     }
 
     private void install(IssuedCertificate own, List<X509Certificate> others) throws IOException {
-        settle();
-        retire();
-        CertificateAuthority.write(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
-        publish(CertificateAuthority.CERTIFICATE, joined(List.of(own.certificate()), others));
-        settle();
+        activatePendingKey();
+        retireKey();
+        CertificateAuthority.writePrivate(directory.resolve(NEXT_KEY), PemFiles.text(own.key()));
+        publish(CertificateAuthority.CERTIFICATE, union(List.of(own.certificate()), others));
+        activatePendingKey();
     }
 
     /** Also a key that does not fit, or cannot be read: somebody may be able to mend it. */
-    private void retire() throws IOException {
+    private void retireKey() throws IOException {
         Path key = directory.resolve(CertificateAuthority.KEY);
         if (!Files.exists(key)) {
             return;
@@ -100,10 +105,10 @@ public record CaRotation(Path directory) {
                 directory.resolve(RETIRED),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         new LocalDisk().syncDirectory(directory);
-        Optional<IssuedCertificate> whole = current().flatMap(own -> paired(own, key));
-        if (whole.isPresent()) {
-            CertificateAuthority.write(
-                    retired(whole.get().certificate()), whole.get().pem());
+        Optional<IssuedCertificate> pair = current().flatMap(own -> paired(own, key));
+        if (pair.isPresent()) {
+            CertificateAuthority.writePrivate(
+                    retired(pair.get().certificate()), pair.get().pem());
         } else {
             Path aside = Files.createTempFile(directory.resolve(RETIRED), "unusable-", ".key");
             Files.move(key, aside, StandardCopyOption.ATOMIC_MOVE);
@@ -127,27 +132,27 @@ public record CaRotation(Path directory) {
     }
 
     private Optional<X509Certificate> current() {
-        return legible(CertificateAuthority.CERTIFICATE).stream().findFirst();
+        return readOrEmpty(CertificateAuthority.CERTIFICATE).stream().findFirst();
     }
 
-    private List<X509Certificate> legible(String name) {
+    private List<X509Certificate> readOrEmpty(String name) {
         try {
-            return listed(name);
+            return certificates(name);
         } catch (IOException damaged) {
             return List.of();
         }
     }
 
-    private List<X509Certificate> listed(String name) throws IOException {
+    private List<X509Certificate> certificates(String name) throws IOException {
         return CertificateAuthority.certificatesIfAny(directory.resolve(name));
     }
 
-    private static List<X509Certificate> joined(List<X509Certificate> first, List<X509Certificate> then) {
-        return Stream.concat(first.stream(), then.stream()).distinct().toList();
+    private static List<X509Certificate> union(List<X509Certificate> first, List<X509Certificate> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     private void publish(String name, List<X509Certificate> certificates) throws IOException {
-        CertificateAuthority.publish(directory.resolve(name), certificates);
+        CertificateAuthority.writePublic(directory.resolve(name), certificates);
     }
 
     private void delete(String name) throws IOException {

@@ -33,12 +33,12 @@ import java.util.regex.Pattern;
  */
 public record CertificateAuthority(Path directory, IssuedCertificate own, List<X509Certificate> chain) {
     /** In the certificate of every node and of no client, for {@code raft.tls.peer_name}. */
-    public static final String MEMBER = "member.raftkv";
+    public static final String MEMBER_NAME = "member.raftkv";
 
     static final String CERTIFICATE = "ca.pem";
     public static final String KEY = "ca.key";
     /** Each CA of the context, signed by the one before it. */
-    static final String CROSS = "cross.pem";
+    static final String CROSS_CERTIFICATES = "cross.pem";
 
     public static final String ROTATE_COMMAND = "raftkvctl tls renew --new-ca";
 
@@ -47,9 +47,9 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
 
     private static final Pattern NUMBERED = Pattern.compile("CA (\\d{1,6}) of .*");
 
-    private static final Duration OWN_LIFE = Duration.ofDays(3653);
+    private static final Duration CA_VALIDITY = Duration.ofDays(3653);
     /** The most that Apple's systems accept. */
-    private static final Duration LIFE = Duration.ofDays(825);
+    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825);
     /** For machines whose clocks are behind. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
@@ -60,15 +60,15 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
 
     /** Whole or not at all, and never in place of another. */
     public static CertificateAuthority create(Path directory, String context) {
-        IssuedCertificate own = named("CA of " + context);
+        IssuedCertificate own = generate("CA of " + context);
         try {
-            Path all = Files.createDirectories(directory.getParent());
-            Path next = Files.createTempDirectory(all, "." + context + "."); // only its owner may enter
-            write(next.resolve(KEY), PemFiles.text(own.key()));
-            publish(next.resolve(CERTIFICATE), List.of(own.certificate()));
+            Path parent = Files.createDirectories(directory.getParent());
+            Path next = Files.createTempDirectory(parent, "." + context + "."); // only its owner may enter
+            writePrivate(next.resolve(KEY), PemFiles.text(own.key()));
+            writePublic(next.resolve(CERTIFICATE), List.of(own.certificate()));
             Files.move(next, directory, StandardCopyOption.ATOMIC_MOVE);
-            new LocalDisk().syncDirectory(all);
-            new LocalDisk().syncDirectory(all.getParent());
+            new LocalDisk().syncDirectory(parent);
+            new LocalDisk().syncDirectory(parent.getParent());
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.NOT_WRITABLE, "cannot create " + directory + ": " + ErrorMessages.reason(e), null, e);
@@ -77,33 +77,33 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
     }
 
     /** With a name of its own, so that people and programs can tell it from these. */
-    public static IssuedCertificate successor(String context, List<X509Certificate> former) {
+    public static IssuedCertificate createSuccessor(String context, List<X509Certificate> former) {
         int last = former.stream()
                 .map(each -> NUMBERED.matcher(CertificateNames.issuer(each)))
                 .filter(Matcher::matches)
                 .mapToInt(name -> Integer.parseInt(name.group(1)))
                 .max()
                 .orElse(1);
-        return named("CA " + (last + 1) + " of " + context);
+        return generate("CA " + (last + 1) + " of " + context);
     }
 
-    private static IssuedCertificate named(String name) {
+    private static IssuedCertificate generate(String name) {
         Instant from = Instant.now().minus(BACKDATED);
-        return new CertificateGenerator(from, from.plus(OWN_LIFE)).authority(name);
+        return new CertificateGenerator(from, from.plus(CA_VALIDITY)).authority(name);
     }
 
     /** Unless it is there. Only its owner may enter. */
     public static void makeDirectory(Path directory) throws IOException {
-        Path all = Files.createDirectories(directory.getParent());
+        Path parent = Files.createDirectories(directory.getParent());
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        new LocalDisk().syncDirectory(all);
-        new LocalDisk().syncDirectory(all.getParent());
+        new LocalDisk().syncDirectory(parent);
+        new LocalDisk().syncDirectory(parent.getParent());
     }
 
     /** Anybody may read it: copies go to clients, and take its mode along. */
-    public static void publish(Path file, List<X509Certificate> certificates) throws IOException {
-        write(file, text(certificates));
+    public static void writePublic(Path file, List<X509Certificate> certificates) throws IOException {
+        writePrivate(file, text(certificates));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }
 
@@ -116,14 +116,14 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
     }
 
     /** A file on this machine that only its owner can read. */
-    public static void write(Path file, String pem) throws IOException {
+    public static void writePrivate(Path file, String pem) throws IOException {
         try (StagedSecretFile next = StagedSecretFile.prepare(file, pem.strip())) {
-            next.putInPlace();
+            next.commit();
         }
     }
 
     /** @throws CtlException when there is none, or it cannot sign */
-    static CertificateAuthority of(ContextStore store, String context, Output output) {
+    static CertificateAuthority load(ContextStore store, String context, Output output) {
         Path directory = directory(store, context);
         if (!Files.exists(directory)) {
             throw new CtlException(
@@ -133,7 +133,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                             + " raftkvctl tls init; if the CA is lost: raftkvctl tls init --replace");
         }
         try {
-            new CaRotation(directory).settle();
+            new CaRotation(directory).activatePendingKey();
             Path key = directory.resolve(KEY);
             IssuedCertificate own = new IssuedCertificate(
                     PemFiles.certificates(directory.resolve(CERTIFICATE)).get(0), PemFiles.privateKey(key));
@@ -143,7 +143,9 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
                 output.warn("other users can read the CA's private key: chmod 600 " + key);
             }
             return new CertificateAuthority(
-                    directory, own, chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS))));
+                    directory,
+                    own,
+                    chainOf(own.certificate(), certificatesIfAny(directory.resolve(CROSS_CERTIFICATES))));
         } catch (IOException e) {
             throw new CtlException(
                     ExitCode.REFUSED,
@@ -153,14 +155,14 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         }
     }
 
-    private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> crosses) {
+    private static List<X509Certificate> chainOf(X509Certificate own, List<X509Certificate> crossCertificates) {
         List<X509Certificate> chain = new ArrayList<>();
         X509Certificate last = own;
         while (chain.size() < CHAIN_MAX) {
             X509Certificate signed = last;
-            Optional<X509Certificate> signer = crosses.stream()
+            Optional<X509Certificate> signer = crossCertificates.stream()
                     .filter(each -> each.getNotAfter().toInstant().isAfter(Instant.now()))
-                    .filter(each -> PemFiles.isSigned(signed, List.of(each)))
+                    .filter(each -> PemFiles.isSignedByAny(signed, List.of(each)))
                     .findFirst();
             if (signer.isEmpty()) {
                 break;
@@ -175,7 +177,7 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         if (!PemFiles.isPair(own.certificate(), own.key())) {
             throw new IOException(KEY + " does not match " + CERTIFICATE);
         }
-        if (!CertificateGenerator.hasMade(own.certificate())) {
+        if (!CertificateGenerator.isGeneratedCa(own.certificate())) {
             throw new IOException("it was not created by raftkvctl tls init");
         }
         Instant end = own.certificate().getNotAfter().toInstant();
@@ -189,27 +191,27 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
     }
 
     public boolean hasSigned(X509Certificate certificate) {
-        return PemFiles.isSigned(certificate, List.of(own.certificate()));
+        return PemFiles.isSignedByAny(certificate, List.of(own.certificate()));
     }
 
     /** Whether less than a third of its life is left, and a new one would last longer. */
-    boolean wouldProlong(X509Certificate certificate, Instant now) {
+    boolean shouldRenew(X509Certificate certificate, Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
-        Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
-        return now.plus(life.dividedBy(3)).isAfter(end) && maker().until().isAfter(end.plusSeconds(1));
+        Duration validity = Duration.between(certificate.getNotBefore().toInstant(), end);
+        return now.plus(validity.dividedBy(3)).isAfter(end) && maker().until().isAfter(end.plusSeconds(1));
     }
 
     /** Whether those who know only that CA take the certificates of this one. */
     public boolean isCrossSignedBy(X509Certificate earlier) {
-        return chain.stream().anyMatch(link -> PemFiles.isSigned(link, List.of(earlier)));
+        return chain.stream().anyMatch(link -> PemFiles.isSignedByAny(link, List.of(earlier)));
     }
 
     /** Its successor, as signed by this one for as long as this one lasts. */
-    public X509Certificate crossSigned(X509Certificate next) {
+    public X509Certificate crossSign(X509Certificate next) {
         return new CertificateGenerator(
                         next.getNotBefore().toInstant(),
                         own.certificate().getNotAfter().toInstant())
-                .crossSigned(own, next);
+                .crossSign(own, next);
     }
 
     /** The file for the holder of a certificate: with its chain, and its key. */
@@ -217,18 +219,18 @@ public record CertificateAuthority(Path directory, IssuedCertificate own, List<X
         return PemFiles.text(issued.certificate()) + text(chain) + PemFiles.text(issued.key());
     }
 
-    public IssuedCertificate forNode(String id, List<String> hosts) {
-        return maker().node(own, id, hosts);
+    public IssuedCertificate issueForNode(String id, List<String> hosts) {
+        return maker().issueNode(own, id, hosts);
     }
 
-    public IssuedCertificate forClient(String name) {
-        return maker().client(own, name);
+    public IssuedCertificate issueForClient(String name) {
+        return maker().issueClient(own, name);
     }
 
     /** Nothing outlives the CA. */
     private CertificateGenerator maker() {
         Instant from = Instant.now().minus(BACKDATED);
-        Instant until = from.plus(LIFE).minusSeconds(1); // both ends count
+        Instant until = from.plus(CERTIFICATE_VALIDITY).minusSeconds(1); // both ends count
         Instant end = own.certificate().getNotAfter().toInstant();
         return new CertificateGenerator(from, until.isBefore(end) ? until : end);
     }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /** The certificates of the nodes of one context, for commands that do more than that. No agent has to run. */
 public final class ClusterCertificates {
     /** In the certificate of every node and of no client: the value for {@code raft.tls.peer_name}. */
-    public static final String PEER_NAME = CertificateAuthority.MEMBER;
+    public static final String PEER_NAME = CertificateAuthority.MEMBER_NAME;
 
     private final Supplier<ContextStore> store;
     private final Hosts hosts;
@@ -38,12 +38,12 @@ public final class ClusterCertificates {
 
     /** The file with certificate and key on the host of a node. */
     public String nodeFile(NodeEntry node) {
-        return on(node).nodeFile().path();
+        return directoryOf(node).nodeFile().path();
     }
 
     /** The file with the CAs that a node trusts, on its host. */
     public String caFile(NodeEntry node) {
-        return on(node).caFile().path();
+        return directoryOf(node).caFile().path();
     }
 
     public boolean hasAuthority() {
@@ -64,44 +64,47 @@ public final class ClusterCertificates {
     }
 
     /** Whether the node trusts this CA, and has a certificate of it with at least a third of its life left. */
-    public boolean has(NodeEntry node) {
+    public boolean hasValidCertificate(NodeEntry node) {
         if (!hasAuthority()) {
             return false;
         }
         CertificateAuthority authority = authority();
-        TlsDirectory there = on(node);
-        return there.own()
-                        .filter(own -> authority.hasSigned(own) && !authority.wouldProlong(own, Instant.now()))
+        TlsDirectory tlsDirectory = directoryOf(node);
+        return tlsDirectory
+                        .nodeCertificate()
+                        .filter(certificate ->
+                                authority.hasSigned(certificate) && !authority.shouldRenew(certificate, Instant.now()))
                         .isPresent()
-                && there.trusts(authority.own().certificate());
+                && tlsDirectory.trusts(authority.own().certificate());
     }
 
     /** Whether the node has both files, and its certificate is from another CA, such as a company's. */
-    public boolean hasForeign(NodeEntry node) {
-        TlsDirectory there = on(node);
-        Optional<X509Certificate> own = there.own();
-        return own.isPresent()
-                && there.exists(there.caFile())
-                && !(hasAuthority() && authority().hasSigned(own.get()));
+    public boolean hasExternalCertificate(NodeEntry node) {
+        TlsDirectory tlsDirectory = directoryOf(node);
+        Optional<X509Certificate> certificate = tlsDirectory.nodeCertificate();
+        return certificate.isPresent()
+                && tlsDirectory.exists(tlsDirectory.caFile())
+                && !(hasAuthority() && authority().hasSigned(certificate.get()));
     }
 
     /** The CAs that a node trusts, in PEM. */
     public String trustedBy(NodeEntry node) {
-        return on(node).trusted();
+        return directoryOf(node).trustedPem();
     }
 
     /**
      * Gives the node a new certificate, which keeps the names of the one before. It can be repeated.
      *
-     * @param moreNames hosts besides those that the context, its configuration and its host tell
+     * @param extraNames hosts besides those that the context, its configuration and its host tell
      * @throws CtlException if it has a certificate of another CA
      */
-    public void give(NodeEntry node, List<String> moreNames) {
+    public void issue(NodeEntry node, List<String> extraNames) {
         CertificateAuthority authority = authority();
-        TlsDirectory there = on(node);
-        SubjectAltNames names = there.names(there.configuration(), there.replaced(authority));
-        moreNames.forEach(names::add);
-        there.put(authority, authority.forNode(node.id(), names.all()));
+        TlsDirectory tlsDirectory = directoryOf(node);
+        SubjectAltNames names =
+                tlsDirectory.names(tlsDirectory.configuration(), tlsDirectory.certificateToReplace(authority));
+        extraNames.forEach(names::add);
+        tlsDirectory.install(authority, authority.issueForNode(node.id(), names.all()));
     }
 
     private Path directory() {
@@ -109,10 +112,10 @@ public final class ClusterCertificates {
     }
 
     public CertificateAuthority authority() {
-        return CertificateAuthority.of(store.get(), context, output);
+        return CertificateAuthority.load(store.get(), context, output);
     }
 
-    TlsDirectory on(NodeEntry node) {
+    TlsDirectory directoryOf(NodeEntry node) {
         return new TlsDirectory(hosts, node);
     }
 }

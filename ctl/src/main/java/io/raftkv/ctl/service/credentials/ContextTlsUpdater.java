@@ -42,47 +42,50 @@ public final class ContextTlsUpdater {
     }
 
     /** Does nothing if that node has no TLS, or the context reaches it with TLS already. */
-    public void follow(NodeEntry node) throws IOException {
-        Context now = selected.current();
+    public void enableTls(NodeEntry node) throws IOException {
+        Context current = selected.current();
         boolean secure = Endpoint.parse(node.http()).secure();
         if (secure
-                && failure(now, node.http()).filter(RequestSender::isMistrust).isEmpty()) {
+                && failure(current, node.http())
+                        .filter(RequestSender::isCertificateRejected)
+                        .isEmpty()) {
             return;
         }
         Host host = hosts.host(node);
-        Path home = hosts.service(node).settingsDirectory();
+        Path home = hosts.service(node).configDirectory();
         RemoteFile file = new RemoteFile(host, home.resolve("config.yaml").toString());
-        ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+        ConfigFile settings = ConfigFile.read(file.path(), file.bytesIfExists().orElse(new byte[0]));
         if (!settings.value("tls.enabled").equals(Optional.of("true"))) {
             return;
         }
         Optional<String> trusted = settings.value("tls.ca");
         Optional<Path> ca = trusted.isEmpty()
-                ? now.tls().ca()
-                : Optional.of(authorities(
+                ? current.tls().ca()
+                : Optional.of(resolveCaFile(
                         new RemoteFile(host, home.resolve(trusted.get()).toString())));
-        Context trying = now.withTls(
-                new ClientTlsFiles(ca, now.tls().certificate(), now.tls().key()).absolute());
+        Context candidate = current.withTls(new ClientTlsFiles(
+                        ca, current.tls().certificate(), current.tls().key())
+                .absolute());
         Context stored = selected.stored();
         List<NodeEntry> nodes = stored.nodes().stream()
-                .map(each -> each.at(address(trying, each)))
+                .map(each -> each.withUrl(resolveAddress(candidate, each)))
                 .toList();
         List<String> endpoints = stored.endpoints().stream()
-                .flatMap(url -> endpoint(trying, url, stored.nodes(), nodes).stream())
+                .flatMap(url -> resolveEndpoint(candidate, url, stored.nodes(), nodes).stream())
                 .toList();
-        save(stored.withTls(trying.tls())
+        save(stored.withTls(candidate.tls())
                 .withNodes(nodes)
                 .withEndpoints(
                         endpoints.isEmpty()
                                 ? nodes.stream().map(NodeEntry::http).toList()
                                 : endpoints));
-        output.say("context " + now.name() + " now uses HTTPS"
+        output.info("context " + current.name() + " now uses HTTPS"
                 + ca.map(path -> ", and trusts " + path).orElse(""));
     }
 
     /** The file of the context's own CA if the node trusts that one; otherwise a copy of the node's file. */
-    private Path authorities(RemoteFile ofNode) throws IOException {
-        List<X509Certificate> trusted = PemFiles.certificates(Path.of(ofNode.path()), ofNode.bytes());
+    private Path resolveCaFile(RemoteFile nodeCaFile) throws IOException {
+        List<X509Certificate> trusted = PemFiles.certificates(Path.of(nodeCaFile.path()), nodeCaFile.bytes());
         Path own = new ClusterCertificates(
                         selected::store, hosts, output, selected.current().name())
                 .caFile();
@@ -98,16 +101,16 @@ public final class ContextTlsUpdater {
         Files.createDirectories(copy.getParent());
         String text = trusted.stream().map(PemFiles::text).collect(Collectors.joining());
         try (StagedSecretFile next = StagedSecretFile.prepare(copy, text.strip())) {
-            next.putInPlace();
+            next.commit();
         }
         return copy;
     }
 
     /** A node that has no TLS yet keeps its address; one that is down has it when it comes back. */
-    private String address(Context trying, NodeEntry node) {
+    private String resolveAddress(Context candidate, NodeEntry node) {
         String secure = withScheme(node.http(), true);
-        Optional<CtlException> failure = failure(trying, secure);
-        if (failure.filter(RequestSender::isMistrust).isPresent()) {
+        Optional<CtlException> failure = failure(candidate, secure);
+        if (failure.filter(RequestSender::isCertificateRejected).isPresent()) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     node.id() + " is unreachable over TLS: " + failure.get().getMessage(),
@@ -115,20 +118,22 @@ public final class ContextTlsUpdater {
                             + Endpoint.parse(secure).host(),
                     failure.get());
         }
-        return failure.isPresent() && failure(trying, node.http()).isEmpty() ? node.http() : secure;
+        return failure.isPresent() && failure(candidate, node.http()).isEmpty() ? node.http() : secure;
     }
 
     /** That of a load balancer is given up if it cannot do TLS: the token must not go through it. */
-    private Optional<String> endpoint(Context trying, String url, List<NodeEntry> before, List<NodeEntry> after) {
+    private Optional<String> resolveEndpoint(
+            Context candidate, String url, List<NodeEntry> before, List<NodeEntry> after) {
         for (int i = 0; i < before.size(); i++) {
             if (Endpoint.parse(before.get(i).http()).equals(Endpoint.parse(url))) {
                 return Optional.of(after.get(i).http());
             }
         }
         String secure = withScheme(url, true);
-        Optional<CtlException> failure = failure(trying, secure);
-        failure.ifPresent(why -> output.warn(url
-                + " was removed from the context's endpoints because it does not work with TLS: " + why.getMessage()));
+        Optional<CtlException> failure = failure(candidate, secure);
+        failure.ifPresent(cause ->
+                output.warn(url + " was removed from the context's endpoints because it does not work with TLS: "
+                        + cause.getMessage()));
         return failure.isPresent() ? Optional.empty() : Optional.of(secure);
     }
 
@@ -142,7 +147,7 @@ public final class ContextTlsUpdater {
     }
 
     /** Back to http, and without the token, which would cross the network unencrypted. Its file stays. */
-    public void giveUp() {
+    public void disableTls() {
         Context stored = selected.stored();
         UnaryOperator<String> plain = url -> withScheme(url, false);
         Context open = new Context(
@@ -153,12 +158,12 @@ public final class ContextTlsUpdater {
                 Optional.empty(),
                 ClientTlsFiles.NONE,
                 stored.nodes().stream()
-                        .map(node -> node.at(plain.apply(node.http())))
+                        .map(node -> node.withUrl(plain.apply(node.http())))
                         .toList(),
                 stored.prometheus());
         if (!open.equals(stored)) {
             save(open);
-            output.say("context " + open.name() + " now uses HTTP without a token");
+            output.info("context " + open.name() + " now uses HTTP without a token");
         }
     }
 
@@ -168,7 +173,7 @@ public final class ContextTlsUpdater {
     }
 
     private static String withScheme(String url, boolean secure) {
-        Endpoint now = Endpoint.parse(url);
-        return now.secure() == secure ? url : new Endpoint(secure, now.host(), now.port()).toString();
+        Endpoint current = Endpoint.parse(url);
+        return current.secure() == secure ? url : new Endpoint(secure, current.host(), current.port()).toString();
     }
 }

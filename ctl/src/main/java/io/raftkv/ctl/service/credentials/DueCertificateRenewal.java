@@ -40,7 +40,7 @@ public final class DueCertificateRenewal {
         }
         try {
             CertificateAuthority authority = certificates.authority();
-            List<Optional<NodeEntry>> due = Parallel.each(
+            List<Optional<NodeEntry>> due = Parallel.map(
                     context.nodes(), node -> Optional.of(node).filter(each -> isDue(hosts, authority, each)));
             return new DueCertificateRenewal(
                     certificates, output, due.stream().flatMap(Optional::stream).toList());
@@ -53,10 +53,11 @@ public final class DueCertificateRenewal {
     private static boolean isDue(Hosts hosts, CertificateAuthority authority, NodeEntry node) {
         try {
             return new TlsDirectory(hosts, node)
-                    .own()
-                    .filter(own -> authority.hasSigned(own) && authority.wouldProlong(own, Instant.now()))
+                    .nodeCertificate()
+                    .filter(certificate ->
+                            authority.hasSigned(certificate) && authority.shouldRenew(certificate, Instant.now()))
                     .isPresent();
-        } catch (CtlException | UncheckedIOException outOfReach) {
+        } catch (CtlException | UncheckedIOException unreachable) {
             return false;
         }
     }
@@ -64,20 +65,20 @@ public final class DueCertificateRenewal {
     /** A command that shows its own plan, and asks. */
     @FunctionalInterface
     public interface Change {
-        ExitCode carryOut() throws IOException;
+        ExitCode run() throws IOException;
     }
 
     /** Says above that plan what is due, and renews it once the change was made. */
     public ExitCode renewAfter(Change change, boolean dryRun) throws IOException {
-        words().ifPresent(output::say);
-        ExitCode code = change.carryOut();
+        describe().ifPresent(output::info);
+        ExitCode code = change.run();
         if (!dryRun) {
             renew();
         }
         return code;
     }
 
-    private Optional<String> words() {
+    private Optional<String> describe() {
         List<String> ids = nodes.stream().map(NodeEntry::id).toList();
         return ids.isEmpty()
                 ? Optional.empty()
@@ -87,14 +88,14 @@ public final class DueCertificateRenewal {
 
     public Plan addedTo(Plan plan) {
         List<String> consequences = new ArrayList<>(plan.consequences());
-        words().ifPresent(consequences::add);
+        describe().ifPresent(consequences::add);
         return new Plan(plan.title(), plan.steps(), consequences);
     }
 
     public void renew() {
         for (NodeEntry node : nodes) {
             try {
-                certificates.give(node, List.of());
+                certificates.issue(node, List.of());
                 output.done(node.id() + " has a new certificate");
             } catch (CtlException | UncheckedIOException e) {
                 output.warn("the certificate of " + node.id() + " was not renewed: " + e.getMessage()

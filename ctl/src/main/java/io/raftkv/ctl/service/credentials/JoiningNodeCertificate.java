@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 public final class JoiningNodeCertificate {
     private final CertificateAuthority authority;
     private final TlsDirectory member;
-    private final TlsDirectory newcomer;
+    private final TlsDirectory joiningNode;
 
-    private JoiningNodeCertificate(CertificateAuthority authority, TlsDirectory member, TlsDirectory newcomer) {
+    private JoiningNodeCertificate(CertificateAuthority authority, TlsDirectory member, TlsDirectory joiningNode) {
         this.authority = authority;
         this.member = member;
-        this.newcomer = newcomer;
+        this.joiningNode = joiningNode;
     }
 
     /**
@@ -26,24 +26,30 @@ public final class JoiningNodeCertificate {
      * @return empty if the newcomer needs none, has one, or needs files that this CA does not give
      */
     public static Optional<JoiningNodeCertificate> of(
-            ClusterCertificates certificates, NodeEntry member, ConfigFile configuration, NodeEntry newcomer) {
-        TlsDirectory model = certificates.on(member);
-        TlsDirectory there = certificates.on(newcomer);
+            ClusterCertificates certificates, NodeEntry member, ConfigFile configuration, NodeEntry joiningNode) {
+        TlsDirectory memberDirectory = certificates.directoryOf(member);
+        TlsDirectory targetDirectory = certificates.directoryOf(joiningNode);
         if (!certificates.hasAuthority()
-                || !namesOnlyOurFiles(configuration, model)
-                || there.exists(there.nodeFile())) {
+                || !usesOnlyManagedFiles(configuration, memberDirectory)
+                || targetDirectory.exists(targetDirectory.nodeFile())) {
             return Optional.empty();
         }
         CertificateAuthority authority = certificates.authority();
-        return model.own()
+        return memberDirectory
+                .nodeCertificate()
                 .filter(authority::hasSigned)
-                .map(signed -> new JoiningNodeCertificate(authority, model, there));
+                .map(signed -> new JoiningNodeCertificate(authority, memberDirectory, targetDirectory));
     }
 
-    private static boolean namesOnlyOurFiles(ConfigFile configuration, TlsDirectory ours) {
-        String own = ours.nodeFile().path();
-        Map<String, String> files =
-                Map.of("certificate", own, "key", own, "ca", ours.caFile().path());
+    private static boolean usesOnlyManagedFiles(ConfigFile configuration, TlsDirectory directory) {
+        String nodeFile = directory.nodeFile().path();
+        Map<String, String> files = Map.of(
+                "certificate",
+                nodeFile,
+                "key",
+                nodeFile,
+                "ca",
+                directory.caFile().path());
         List<Boolean> named = Stream.of("tls.", "raft.tls.")
                 .flatMap(section -> files.keySet().stream()
                         .flatMap(key -> configuration.value(section + key).map(files.get(key)::equals).stream()))
@@ -62,14 +68,15 @@ public final class JoiningNodeCertificate {
      * @param configuration that the newcomer will have
      * @param firstLine of the file, by which its writer knows it again
      */
-    public void put(ConfigFile configuration, String firstLine) {
-        List<String> hosts = newcomer.names(configuration, Optional.empty()).all();
-        RemoteFilePermissions rights = newcomer.rights();
-        newcomer.write(newcomer.caFile(), member.trusted(), TlsDirectory.readable(rights));
-        newcomer.write(
-                newcomer.nodeFile(),
+    public void install(ConfigFile configuration, String firstLine) {
+        List<String> hosts = joiningNode.names(configuration, Optional.empty()).all();
+        RemoteFilePermissions remoteFilePermissions = joiningNode.permissions();
+        joiningNode.write(joiningNode.caFile(), member.trustedPem(), TlsDirectory.worldReadable(remoteFilePermissions));
+        joiningNode.write(
+                joiningNode.nodeFile(),
                 firstLine + "\n"
-                        + authority.pem(authority.forNode(newcomer.node().id(), hosts)),
-                rights);
+                        + authority.pem(
+                                authority.issueForNode(joiningNode.node().id(), hosts)),
+                remoteFilePermissions);
     }
 }

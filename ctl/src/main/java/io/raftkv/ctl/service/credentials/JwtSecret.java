@@ -27,7 +27,7 @@ public final class JwtSecret {
 
     private JwtSecret() {}
 
-    public static String random(int number) {
+    public static String generate(int number) {
         byte[] bytes = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(bytes);
         return "v" + number + "_" + HexFormat.of().formatHex(bytes);
@@ -35,12 +35,12 @@ public final class JwtSecret {
 
     /** @return 0 for one that was made by hand */
     public static int number(String secret) {
-        Matcher numbered = NUMBERED.matcher(ValueParsers.bare(secret));
+        Matcher numbered = NUMBERED.matcher(ValueParsers.unquote(secret));
         return numbered.matches() ? Integer.parseInt(numbered.group(1)) : 0;
     }
 
     /** The step that gives these nodes the same secret: the one that some of them have already, or else a new one. */
-    public static Step forAll(Hosts hosts, List<NodeEntry> nodes) {
+    public static Step distributionStep(Hosts hosts, List<NodeEntry> nodes) {
         return new DistributeSecret(hosts, nodes);
     }
 
@@ -50,27 +50,27 @@ public final class JwtSecret {
             return "give all nodes the same secret, in raftkv.env";
         }
 
-        private List<Optional<String>> found() {
-            return Parallel.each(nodes, node -> new ServiceEnvFile(hosts, node).value(ServiceEnvFile.SECRET));
+        private List<Optional<String>> installedSecrets() {
+            return Parallel.map(nodes, node -> new ServiceEnvFile(hosts, node).value(ServiceEnvFile.SECRET));
         }
 
-        private static long kinds(List<Optional<String>> found) {
-            return found.stream()
+        private static long countDistinct(List<Optional<String>> installedSecrets) {
+            return installedSecrets.stream()
                     .flatMap(Optional::stream)
-                    .map(ValueParsers::bare)
+                    .map(ValueParsers::unquote)
                     .distinct()
                     .count();
         }
 
         @Override
-        public boolean isProven() {
-            List<Optional<String>> found = found();
-            return found.stream().allMatch(Optional::isPresent) && kinds(found) == 1;
+        public boolean isComplete() {
+            List<Optional<String>> installedSecrets = installedSecrets();
+            return installedSecrets.stream().allMatch(Optional::isPresent) && countDistinct(installedSecrets) == 1;
         }
 
         @Override
         public void requireReady() {
-            if (kinds(found()) > 1) {
+            if (countDistinct(installedSecrets()) > 1) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         "the hosts have different values of " + ServiceEnvFile.SECRET + " in raftkv.env",
@@ -79,11 +79,14 @@ public final class JwtSecret {
         }
 
         @Override
-        public void act(ProgressListener listener) {
-            List<Optional<String>> found = found();
-            String secret = found.stream().flatMap(Optional::stream).findFirst().orElseGet(() -> random(1));
+        public void execute(ProgressListener listener) {
+            List<Optional<String>> installedSecrets = installedSecrets();
+            String secret = installedSecrets.stream()
+                    .flatMap(Optional::stream)
+                    .findFirst()
+                    .orElseGet(() -> generate(1));
             for (int i = 0; i < nodes.size(); i++) {
-                if (found.get(i).isEmpty()) {
+                if (installedSecrets.get(i).isEmpty()) {
                     new ServiceEnvFile(hosts, nodes.get(i)).set(ServiceEnvFile.SECRET, secret);
                 }
             }

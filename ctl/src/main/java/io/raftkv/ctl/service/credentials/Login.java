@@ -30,11 +30,11 @@ import java.util.function.Supplier;
 
 /** Gives the context of an invocation a token, and stores it there together with the files for TLS that were given. */
 public final class Login {
-    private static final Duration PERSONAL = Duration.ofDays(30);
+    private static final Duration PERSONAL_TOKEN_TTL = Duration.ofDays(30);
     /** Of the JWT, which is all there is while no leader can store a token. */
-    private static final Duration MEANWHILE = Duration.ofHours(12);
+    private static final Duration FALLBACK_JWT_TTL = Duration.ofHours(12);
 
-    private static final Set<ErrorCode> NO_TOKENS_NOW =
+    private static final Set<ErrorCode> TOKEN_STORE_UNAVAILABLE =
             Set.of(ErrorCode.NO_LEADER, ErrorCode.NOT_READY, ErrorCode.CONFLICT);
     private static final List<Grant> ADMIN = List.of(Grant.of(Role.ADMIN));
     private static final int NAME_CHARS_MAX = 64;
@@ -71,7 +71,7 @@ public final class Login {
     }
 
     /** @return who the cluster takes its holder for; if that is anybody, nothing was stored */
-    public WhoAmIResponse with(String token) throws IOException {
+    public WhoAmIResponse withToken(String token) throws IOException {
         return store(token, false);
     }
 
@@ -79,23 +79,24 @@ public final class Login {
      * The same with an administrator's token, which root on the host of that node vouches for. If that node has TLS, the context
      * learns of it first.
      */
-    public WhoAmIResponse throughHostOf(NodeEntry node) throws IOException {
-        new ContextTlsUpdater(selected, hosts, output, timeout).follow(node);
-        return store(signedOnHost(selected.current().node(node.id()).orElse(node)), true);
+    public WhoAmIResponse viaHost(NodeEntry node) throws IOException {
+        new ContextTlsUpdater(selected, hosts, output, timeout).enableTls(node);
+        return store(signJwtOnHost(selected.current().node(node.id()).orElse(node)), true);
     }
 
     private WhoAmIResponse store(String token, boolean exchange) throws IOException {
         try (AgentClient agents = AgentClient.of(selected.current(), Optional.of(token), timeout.get())) {
-            WhoAmIResponse who = agents.whoAmI();
-            if (who.isAnybody()) {
-                return who;
+            WhoAmIResponse identity = agents.whoAmI();
+            if (identity.isAnybody()) {
+                return identity;
             }
             Path file = file();
             Files.createDirectories(file.getParent());
-            Optional<WhoAmIResponse> personal = exchange ? storePersonal(agents, who.name(), file) : Optional.empty();
+            Optional<WhoAmIResponse> personal =
+                    exchange ? storePersonal(agents, identity.name(), file) : Optional.empty();
             if (personal.isEmpty()) {
                 try (StagedSecretFile secret = StagedSecretFile.prepare(file, token)) {
-                    secret.putInPlace();
+                    secret.commit();
                 }
             }
             selected.store()
@@ -104,17 +105,17 @@ public final class Login {
                             .withTokenFile(file)
                             .withTls(selected.current().tls().absolute()))
                     .save();
-            return personal.orElse(who);
+            return personal.orElse(identity);
         }
     }
 
-    private String signedOnHost(NodeEntry node) {
+    private String signJwtOnHost(NodeEntry node) {
         AgentInstallation agent = hosts.service(node).software();
         OperatorIdentity self = OperatorIdentity.of(environment);
         String name = ((self.sudoUser() == null ? self.user() : self.sudoUser()) + "@" + self.host())
                 .replaceAll("[^A-Za-z0-9._@-]", "_")
                 .replaceFirst("^[^A-Za-z0-9]+", "");
-        return agent.signToken(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)), MEANWHILE);
+        return agent.signToken(name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)), FALLBACK_JWT_TTL);
     }
 
     /**
@@ -125,24 +126,24 @@ public final class Login {
     private Optional<WhoAmIResponse> storePersonal(AgentClient agents, String name, Path file) throws IOException {
         String secret = TokenSecret.random();
         String hash = TokenSecret.hash(secret);
-        long end = Instant.now().plus(PERSONAL).toEpochMilli();
+        long expiryMillis = Instant.now().plus(PERSONAL_TOKEN_TTL).toEpochMilli();
         List<StoredToken> administrators = agents.tokens(false).tokens().stream()
                 .filter(token -> token.grants().containsAll(ADMIN))
                 .toList();
-        boolean known = administrators.stream().anyMatch(token -> token.name().equals(name));
+        boolean exists = administrators.stream().anyMatch(token -> token.name().equals(name));
         try (StagedSecretFile next = StagedSecretFile.prepare(file, secret)) {
-            TokenPropagation.of(
+            TokenPropagation.applyAndAwait(
                     selected.current(),
                     agents,
-                    () -> known
-                            ? agents.rotateToken(new RotateTokenRequest(name, hash, 0L, end))
-                            : agents.createToken(new CreateTokenRequest(name, hash, ADMIN, end)));
-            next.putInPlace();
+                    () -> exists
+                            ? agents.rotateToken(new RotateTokenRequest(name, hash, 0L, expiryMillis))
+                            : agents.createToken(new CreateTokenRequest(name, hash, ADMIN, expiryMillis)));
+            next.commit();
         } catch (AgentException e) {
-            if (!NO_TOKENS_NOW.contains(e.errorCode())) {
+            if (!TOKEN_STORE_UNAVAILABLE.contains(e.errorCode())) {
                 throw e;
             }
-            output.warn("using a JWT that is valid for " + MEANWHILE.toHours()
+            output.warn("using a JWT that is valid for " + FALLBACK_JWT_TTL.toHours()
                     + " hours, because the cluster cannot store a token now: " + e.getMessage());
             return Optional.empty();
         }
@@ -151,9 +152,9 @@ public final class Login {
                 .filter(other -> !other.equals(name))
                 .toList();
         if (!others.isEmpty()) {
-            output.say("other administrators: " + String.join(", ", others)
+            output.info("other administrators: " + String.join(", ", others)
                     + ". If one of these tokens is lost: raftkvctl token revoke NAME");
         }
-        return Optional.of(new WhoAmIResponse(name, "token", ADMIN, end, false));
+        return Optional.of(new WhoAmIResponse(name, "token", ADMIN, expiryMillis, false));
     }
 }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * @param tokens never {@link SecurityStage#ABLE}: a node that knows tokens also sends its own
  */
 public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage tokens) {
-    public static final SecurityMode OPEN =
+    public static final SecurityMode UNSECURED =
             new SecurityMode(SecurityStage.OPEN, SecurityStage.OPEN, SecurityStage.OPEN);
-    public static final SecurityMode CLOSED =
+    public static final SecurityMode SECURED =
             new SecurityMode(SecurityStage.CLOSED, SecurityStage.CLOSED, SecurityStage.CLOSED);
 
     public static final String ANONYMOUS = "auth.anonymous";
@@ -33,37 +33,37 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
 
     public static SecurityMode of(ConfigResponse config) {
         SecurityStage tokens = SecurityStage.OPEN;
-        if (is(config, AUTH, "true")) {
-            tokens = is(config, ANONYMOUS, "admin") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
+        if (hasValue(config, AUTH, "true")) {
+            tokens = hasValue(config, ANONYMOUS, "admin") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
         }
         return new SecurityMode(
-                port(config, HTTP), is(config, "raft.enabled", "true") ? port(config, RAFT) : null, tokens);
+                port(config, HTTP), hasValue(config, "raft.enabled", "true") ? port(config, RAFT) : null, tokens);
     }
 
     private static SecurityStage port(ConfigResponse config, String section) {
-        if (!is(config, section + "enabled", "true")) {
+        if (!hasValue(config, section + "enabled", "true")) {
             return SecurityStage.OPEN;
         }
-        if (is(config, section + "plain", "used")) {
+        if (hasValue(config, section + "plain", "used")) {
             return SecurityStage.ABLE;
         }
-        return is(config, section + "plain", "accepted") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
+        return hasValue(config, section + "plain", "accepted") ? SecurityStage.CHANGING : SecurityStage.CLOSED;
     }
 
-    private static boolean is(ConfigResponse config, String key, String value) {
+    private static boolean hasValue(ConfigResponse config, String key, String value) {
         return config.value(key).equals(Optional.of(value));
     }
 
     /** @param withTls whether the ports move too */
-    public SecurityMode closedTo(SecurityStage stage, boolean withTls) {
-        return moved(port -> withTls ? port.atLeast(stage) : port, tokens.atLeast(stage));
+    public SecurityMode tightenedTo(SecurityStage stage, boolean withTls) {
+        return withStages(port -> withTls ? port.atLeast(stage) : port, tokens.atLeast(stage));
     }
 
-    public SecurityMode openedTo(SecurityStage stage) {
-        return moved(port -> port.atMost(stage), tokens.atMost(stage));
+    public SecurityMode relaxedTo(SecurityStage stage) {
+        return withStages(port -> port.atMost(stage), tokens.atMost(stage));
     }
 
-    private SecurityMode moved(UnaryOperator<SecurityStage> port, SecurityStage newTokens) {
+    private SecurityMode withStages(UnaryOperator<SecurityStage> port, SecurityStage newTokens) {
         return new SecurityMode(port.apply(http), raft == null ? null : port.apply(raft), newTokens);
     }
 
@@ -71,7 +71,7 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
         return raft == null ? Stream.of(http) : Stream.of(http, raft);
     }
 
-    public Stream<SecurityStage> parts() {
+    public Stream<SecurityStage> stages() {
         return Stream.concat(ports(), Stream.of(tokens));
     }
 
@@ -101,9 +101,9 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
     }
 
     private static List<ConfigEdit> portEdits(
-            String section, SecurityStage now, SecurityStage next, NodeTlsSettings files) {
+            String section, SecurityStage current, SecurityStage next, NodeTlsSettings files) {
         List<ConfigEdit> edits = new ArrayList<>();
-        if (now == SecurityStage.OPEN && next != SecurityStage.OPEN) {
+        if (current == SecurityStage.OPEN && next != SecurityStage.OPEN) {
             edits.add(new ConfigEdit(section + "enabled", "true"));
             edits.add(new ConfigEdit(section + "certificate", files.own()));
             edits.add(new ConfigEdit(section + "key", files.own()));
@@ -111,12 +111,12 @@ public record SecurityMode(SecurityStage http, SecurityStage raft, SecurityStage
             if (section.equals(RAFT)) {
                 edits.add(new ConfigEdit(section + "peer_name", files.peerName()));
             }
-        } else if (now != SecurityStage.OPEN && next == SecurityStage.OPEN) {
+        } else if (current != SecurityStage.OPEN && next == SecurityStage.OPEN) {
             edits.add(new ConfigEdit(section + "enabled", "false"));
             Stream.of("certificate", "key", "ca", section.equals(RAFT) ? "peer_name" : "client_auth")
                     .forEach(key -> edits.add(new ConfigEdit(section + key, null)));
         }
-        if (!plain(now).equals(plain(next))) {
+        if (!plain(current).equals(plain(next))) {
             edits.add(new ConfigEdit(section + "plain", plain(next).orElse(null)));
         }
         return edits;

@@ -38,7 +38,7 @@ public final class SubjectAltNames {
 
     /** With those that every node has. */
     public List<String> all() {
-        List<String> common = List.of("localhost", "127.0.0.1", CertificateAuthority.MEMBER);
+        List<String> common = List.of("localhost", "127.0.0.1", CertificateAuthority.MEMBER_NAME);
         Set<String> all = new LinkedHashSet<>(names);
         all.removeAll(common);
         all.addAll(common);

@@ -31,20 +31,20 @@ import java.util.stream.Stream;
 public final class TlsDirectory {
     private static final List<String> ADDRESSES =
             List.of("server.advertise_http", "server.http_addr", "raft.advertise_addr", "raft.raft_addr");
-    private static final String MAKE = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
+    private static final String MKDIR_SCRIPT = "[ -d \"$1\" ] || { mkdir -m 755 -- \"$1\" && sync -- \"$1/..\"; }";
 
     private final Hosts hosts;
     private final NodeEntry node;
     private final Host host;
     private final boolean playground;
-    private final Path home;
+    private final Path configDirectory;
 
     public TlsDirectory(Hosts hosts, NodeEntry node) {
         this.hosts = hosts;
         this.node = node;
         this.host = hosts.host(node);
-        this.home = hosts.service(node).settingsDirectory();
-        this.playground = !home.equals(HostService.PACKAGED_SETTINGS);
+        this.configDirectory = hosts.service(node).configDirectory();
+        this.playground = !configDirectory.equals(HostService.DEFAULT_CONFIG_DIRECTORY);
     }
 
     public NodeEntry node() {
@@ -61,27 +61,28 @@ public final class TlsDirectory {
 
     /** @param path absolute, or from the directory of the configuration */
     public RemoteFile file(String path) {
-        return new RemoteFile(host, home.resolve(path).toString());
+        return new RemoteFile(host, configDirectory.resolve(path).toString());
     }
 
     /** What its file says; that of no file has the defaults. */
     public ConfigFile configuration() {
         RemoteFile file = file("config.yaml");
-        return ConfigFile.read(file.path(), file.bytesIfAny().orElse(new byte[0]));
+        return ConfigFile.read(file.path(), file.bytesIfExists().orElse(new byte[0]));
     }
 
     /** @return empty where there is no such file */
     public List<X509Certificate> certificates(RemoteFile file) {
-        Optional<byte[]> saved = file.bytesIfAny();
+        Optional<byte[]> saved = file.bytesIfExists();
         try {
             return saved.isEmpty() ? List.of() : PemFiles.certificates(Path.of(file.path()), saved.get());
         } catch (IOException e) {
-            throw new CtlException(ExitCode.REFUSED, node.id() + ": " + ErrorMessages.of(e), setAside(file), e);
+            throw new CtlException(
+                    ExitCode.REFUSED, node.id() + ": " + ErrorMessages.of(e), damagedFileRemedy(file), e);
         }
     }
 
     /** The certificate of the node itself. */
-    public Optional<X509Certificate> own() {
+    public Optional<X509Certificate> nodeCertificate() {
         return chain(nodeFile()).map(CertificateChain::leaf);
     }
 
@@ -100,35 +101,36 @@ public final class TlsDirectory {
      *
      * @throws CtlException if another CA has signed it: the other members may trust only that one
      */
-    public Optional<X509Certificate> replaced(CertificateAuthority authority) {
-        Optional<X509Certificate> own = own();
-        if (own.isPresent() && !authority.hasSigned(own.get())) {
+    public Optional<X509Certificate> certificateToReplace(CertificateAuthority authority) {
+        Optional<X509Certificate> nodeCertificate = nodeCertificate();
+        if (nodeCertificate.isPresent() && !authority.hasSigned(nodeCertificate.get())) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node.id() + ": " + nodeFile().path() + " is signed by " + CertificateNames.issuer(own.get())
-                            + ", which is not the CA in " + authority.directory(),
+                    node.id() + ": " + nodeFile().path() + " is signed by "
+                            + CertificateNames.issuer(nodeCertificate.get()) + ", which is not the CA in "
+                            + authority.directory(),
                     signers().stream().anyMatch(new CaRotation(authority.directory()).known()::contains)
                             ? "continue the CA rotation: " + CertificateAuthority.ROTATE_COMMAND
                             : "renew it with the CA that issued it, or switch to a new CA: raftkvctl tls"
                                     + " init --replace");
         }
-        return own;
+        return nodeCertificate;
     }
 
-    private String setAside(RemoteFile file) {
-        return hosts.byHand(node, "mv " + file.path() + " " + file.path() + ".damaged") + "; then: raftkvctl tls add "
-                + node.id();
+    private String damagedFileRemedy(RemoteFile file) {
+        return hosts.manualCommand(node, "mv " + file.path() + " " + file.path() + ".damaged")
+                + "; then: raftkvctl tls add " + node.id();
     }
 
     /** By which the node is known, and all that it had so far. */
-    public SubjectAltNames names(ConfigFile configuration, Optional<X509Certificate> replaced) {
+    public SubjectAltNames names(ConfigFile configuration, Optional<X509Certificate> certificateToReplace) {
         SubjectAltNames names = new SubjectAltNames(node.id()).add(node);
         ADDRESSES.forEach(key -> configuration.value(key).ifPresent(names::addHostOf));
         // A node that advertises no address goes by this name.
         names.add(host.require(HostCommand.of("uname", "-n")).text().strip());
         try {
-            if (replaced.isPresent()) {
-                CertificateNames.of(replaced.get()).names().forEach(names::add);
+            if (certificateToReplace.isPresent()) {
+                CertificateNames.of(certificateToReplace.get()).names().forEach(names::add);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -137,10 +139,10 @@ public final class TlsDirectory {
     }
 
     /** The CA comes first, and beside those that the node trusts already: without it, the agent refuses the certificate. */
-    public void put(CertificateAuthority authority, IssuedCertificate issued) {
-        RemoteFilePermissions rights = rights();
+    public void install(CertificateAuthority authority, IssuedCertificate issued) {
+        RemoteFilePermissions permissions = permissions();
         trust(List.of(authority.own().certificate()));
-        write(nodeFile(), authority.pem(issued), rights);
+        write(nodeFile(), authority.pem(issued), permissions);
     }
 
     /** Beside those that it trusts already. */
@@ -151,19 +153,19 @@ public final class TlsDirectory {
         }
     }
 
-    public void distrust(Predicate<X509Certificate> which) {
+    public void distrust(Predicate<X509Certificate> filter) {
         List<X509Certificate> before = certificates(caFile());
-        if (before.stream().anyMatch(which)) {
-            trustOnly(before.stream().filter(which.negate()));
+        if (before.stream().anyMatch(filter)) {
+            trustOnly(before.stream().filter(filter.negate()));
         }
     }
 
     private void trustOnly(Stream<X509Certificate> authorities) {
-        write(caFile(), CertificateAuthority.text(authorities.toList()), readable(rights()));
+        write(caFile(), CertificateAuthority.text(authorities.toList()), worldReadable(permissions()));
     }
 
     /** The certificates of {@code ca.pem}, and nothing else that may stand in it. */
-    String trusted() {
+    String trustedPem() {
         return CertificateAuthority.text(certificates(caFile()));
     }
 
@@ -171,26 +173,27 @@ public final class TlsDirectory {
     public List<X509Certificate> signers() {
         List<X509Certificate> chain = certificates(nodeFile());
         return certificates(caFile()).stream()
-                .filter(each -> chain.stream().anyMatch(link -> PemFiles.isSigned(link, List.of(each))))
+                .filter(each -> chain.stream().anyMatch(link -> PemFiles.isSignedByAny(link, List.of(each))))
                 .toList();
     }
 
-    public CtlException lacksCertificate() {
+    public CtlException missingCertificateError() {
         return new CtlException(
                 ExitCode.NOT_FOUND, node.id() + ": there is no " + nodeFile().path(), "raftkvctl tls add " + node.id());
     }
 
-    static RemoteFilePermissions readable(RemoteFilePermissions rights) {
-        return new RemoteFilePermissions("644", rights.owner());
+    static RemoteFilePermissions worldReadable(RemoteFilePermissions permissions) {
+        return new RemoteFilePermissions("644", permissions.owner());
     }
 
     /** Of {@code node.pem}: those that it has, else such that the agent and nobody else can read it. */
-    public RemoteFilePermissions rights() {
+    public RemoteFilePermissions permissions() {
         if (exists(nodeFile())) {
-            return nodeFile().rights();
+            return nodeFile().permissions();
         }
         if (playground) {
-            return new RemoteFilePermissions("600", file("config.yaml").rights().owner());
+            return new RemoteFilePermissions(
+                    "600", file("config.yaml").permissions().owner());
         }
         if (!host.run(HostCommand.of("getent", "group", "raftkv")).isSuccess() || !exists(file("."))) {
             throw new CtlException(
@@ -199,12 +202,13 @@ public final class TlsDirectory {
                     "install it first, or write the certificate to a file and copy it yourself: raftkvctl tls add "
                             + node.id() + " --out " + node.id() + ".pem");
         }
-        return RemoteFilePermissions.OF_SETTINGS;
+        return RemoteFilePermissions.CONFIG_FILE;
     }
 
-    public void write(RemoteFile file, String text, RemoteFilePermissions rights) {
-        host.require(host.privileged("sh", "-c", MAKE, "make", file("tls").path()));
-        (exists(file) ? file.followed() : file).write(text, rights);
+    public void write(RemoteFile file, String text, RemoteFilePermissions permissions) {
+        host.require(
+                host.privileged("sh", "-c", MKDIR_SCRIPT, "make", file("tls").path()));
+        (exists(file) ? file.resolveLinks() : file).write(text, permissions);
     }
 
     public boolean exists(RemoteFile file) {

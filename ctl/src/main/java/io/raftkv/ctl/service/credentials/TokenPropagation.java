@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 public record TokenPropagation(List<String> inForce, List<String> behind) {
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int ATTEMPTS_MAX = 3;
 
     /**
@@ -36,17 +36,19 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
      *
      * @param agents with a token that was valid before the change; it may be the one that the change ends
      */
-    public static TokenPropagation of(Context context, AgentClient agents, Supplier<TokenChangeResponse> request) {
+    public static TokenPropagation applyAndAwait(
+            Context context, AgentClient agents, Supplier<TokenChangeResponse> request) {
         Map<String, Optional<AgentClient>> nodes = nodes(context, agents);
-        TokenChangeResponse change = repeated(request);
+        TokenChangeResponse change = sendWithRetries(request);
         List<String> ids = List.copyOf(nodes.keySet());
-        List<Boolean> applied = Parallel.each(
-                ids, id -> nodes.get(id).filter(node -> applies(node, change)).isPresent());
-        TokenPropagation spread = new TokenPropagation(new ArrayList<>(), new ArrayList<>());
+        List<Boolean> applied = Parallel.map(
+                ids,
+                id -> nodes.get(id).filter(node -> awaitApplied(node, change)).isPresent());
+        TokenPropagation tokenPropagation = new TokenPropagation(new ArrayList<>(), new ArrayList<>());
         for (int i = 0; i < ids.size(); i++) {
-            (applied.get(i) ? spread.inForce : spread.behind).add(ids.get(i));
+            (applied.get(i) ? tokenPropagation.inForce : tokenPropagation.behind).add(ids.get(i));
         }
-        return spread;
+        return tokenPropagation;
     }
 
     /** Every member by its id, at the address that the context has for it, or else at its own; empty if it has none. */
@@ -62,7 +64,7 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
         return nodes;
     }
 
-    private static TokenChangeResponse repeated(Supplier<TokenChangeResponse> request) {
+    private static TokenChangeResponse sendWithRetries(Supplier<TokenChangeResponse> request) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return request.get();
@@ -74,19 +76,19 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
         }
     }
 
-    private static boolean applies(AgentClient node, TokenChangeResponse change) {
-        Deadline end = Deadline.in(WAIT_MAX);
+    private static boolean awaitApplied(AgentClient node, TokenChangeResponse change) {
+        Deadline deadline = Deadline.in(WAIT_MAX);
         try {
             while (node.tokens(false).revision() < change.revision()) {
-                if (end.isOver()) {
+                if (deadline.isExpired()) {
                     return false;
                 }
-                end.pause(LOOK_EVERY);
+                deadline.pause(POLL_INTERVAL);
             }
             return true;
         } catch (AgentException refused) {
             return refused.errorCode() == ErrorCode.UNAUTHENTICATED; // the change has ended the token that asks
-        } catch (CtlException silent) {
+        } catch (CtlException unreachable) {
             return false;
         }
     }
@@ -94,20 +96,20 @@ public record TokenPropagation(List<String> inForce, List<String> behind) {
     /**
      * Warns of the nodes that lack it.
      *
-     * @param ends whether the change ends a secret, which those nodes go on taking
+     * @param invalidatesSecret whether the change ends a secret, which those nodes go on taking
      */
-    public ExitCode conclude(Output output, boolean ends) {
+    public ExitCode warnAboutLaggingNodes(Output output, boolean invalidatesSecret) {
         for (String node : behind) {
             output.warn(node + " is unreachable or has not applied the change yet. "
-                    + (ends
+                    + (invalidatesSecret
                             ? "Until it has caught up, it may accept the old secret for stale reads. To"
                                     + " prevent that: raftkvctl node stop " + node
                             : "It accepts the new secret once it has caught up"));
         }
-        return ends && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
+        return invalidatesSecret && !behind.isEmpty() ? ExitCode.PARTIAL : ExitCode.OK;
     }
 
-    public String words() {
+    public String description() {
         return inForce.isEmpty() ? "no node has confirmed the change" : "applied on " + String.join(", ", inForce);
     }
 }

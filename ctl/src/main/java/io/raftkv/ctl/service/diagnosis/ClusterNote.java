@@ -27,7 +27,7 @@ public record ClusterNote(String code, String evidence, String remedy) {
         }
         return ResponsiveAgents.of(agents, status).stream()
                 .limit(1)
-                .filter(agent -> servesAnybody(agent.client()))
+                .filter(agent -> allowsAnonymous(agent.client()))
                 .map(agent -> new ClusterNote(
                         "OPEN",
                         "unsecured: anyone who can reach port "
@@ -36,16 +36,16 @@ public record ClusterNote(String code, String evidence, String remedy) {
                 .toList();
     }
 
-    private static boolean servesAnybody(AgentClient agent) {
+    private static boolean allowsAnonymous(AgentClient agent) {
         try {
             return agent.whoAmI().kind().equals("none");
-        } catch (CtlException closedOrOfAnEarlierVersion) {
+        } catch (CtlException securedOrUnsupported) {
             return false;
         }
     }
 
     public void addTo(CommandReport report) {
-        report.sentence(INDENT, Cell.of("NOTE ", TextStyle.STRONG), evidence)
+        report.wrappedLine(INDENT, Cell.of("NOTE ", TextStyle.STRONG), evidence)
                 .line(Cell.of("     try: ", TextStyle.FAINT), remedy);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The agents that have just told their figures, for a further question that nobody wants to wait for. */
 public final class ResponsiveAgents {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private ResponsiveAgents() {}
 
@@ -15,7 +15,7 @@ public final class ResponsiveAgents {
         return status.nodes().stream()
                 .filter(node -> node.isUp() && node.http() != null && node.refusal() == null)
                 .map(node ->
-                        new ResponsiveAgent(node, agents.agentOf(status, node).withTimeout(ANSWER_MAX)))
+                        new ResponsiveAgent(node, agents.agentOf(status, node).withTimeout(REQUEST_TIMEOUT)))
                 .toList();
     }
 }

@@ -36,43 +36,44 @@ public final class AlertHistory {
      * @throws CtlException if Prometheus does not respond or does not scrape this cluster
      */
     public static List<FiredAlert> of(
-            PrometheusClient client, String context, ClusterStatus status, TimeRange stretch) {
-        Map<String, String> nodeAt = new HashMap<>();
+            PrometheusClient client, String context, ClusterStatus status, TimeRange timeRange) {
+        Map<String, String> nodeIdsByAddress = new HashMap<>();
         for (NodeStatus node : status.nodes()) {
             if (node.http() != null) {
-                nodeAt.put(Endpoint.parse(node.http()).authority(), node.id());
+                nodeIdsByAddress.put(Endpoint.parse(node.http()).authority(), node.id());
             }
         }
-        return of(client, context, nodeAt, stretch);
+        return of(client, context, nodeIdsByAddress, timeRange);
     }
 
-    /** @param nodeAt the id of each node by its host and port */
-    static List<FiredAlert> of(PrometheusClient client, String context, Map<String, String> nodeAt, TimeRange stretch) {
-        ClusterLabelFilter ours = ClusterLabelFilter.of(client, context, nodeAt);
+    /** @param nodeIdsByAddress the id of each node by its host and port */
+    static List<FiredAlert> of(
+            PrometheusClient client, String context, Map<String, String> nodeIdsByAddress, TimeRange timeRange) {
+        ClusterLabelFilter filter = ClusterLabelFilter.of(client, context, nodeIdsByAddress);
         Duration step = Duration.ofSeconds(
-                Math.max(STEP_SECONDS_MIN, stretch.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
+                Math.max(STEP_SECONDS_MIN, timeRange.length().toSeconds() / POINTS_MAX / QUERIES_MAX + 1));
         // The second half finds what fired between two steps; the first bridges steps without an evaluation.
         String firing = "ALERTS{alertstate=\"firing\"}";
         String query = "max without () (" + firing + " or max_over_time(" + firing + "[" + step.toSeconds() + "s]))";
         Map<JsonNode, List<Instant>> fired = new LinkedHashMap<>();
-        Duration part = step.multipliedBy(POINTS_MAX);
-        for (Instant start = stretch.since(); start.isBefore(stretch.until()); start = start.plus(part)) {
-            Instant end = Collections.min(List.of(start.plus(part).minus(step), stretch.until()));
+        Duration queryWindow = step.multipliedBy(POINTS_MAX);
+        for (Instant start = timeRange.since(); start.isBefore(timeRange.until()); start = start.plus(queryWindow)) {
+            Instant end = Collections.min(List.of(start.plus(queryWindow).minus(step), timeRange.until()));
             for (JsonNode series : client.query(query, start, end, step)) {
-                if (ours.include(series.path("metric"))) {
+                if (filter.matches(series.path("metric"))) {
                     List<Instant> times = fired.computeIfAbsent(series.path("metric"), labels -> new ArrayList<>());
                     series.path("values").forEach(point -> times.add(time(point)));
                 }
             }
         }
         List<FiredAlert> episodes = new ArrayList<>();
-        fired.forEach((labels, times) -> episodes.addAll(episodes(labels, times, ours, step, stretch)));
+        fired.forEach((labels, times) -> episodes.addAll(episodes(labels, times, filter, step, timeRange)));
         episodes.sort(Comparator.comparing(FiredAlert::since).thenComparing(FiredAlert::name));
         return episodes;
     }
 
     private static List<FiredAlert> episodes(
-            JsonNode labels, List<Instant> times, ClusterLabelFilter ours, Duration step, TimeRange stretch) {
+            JsonNode labels, List<Instant> times, ClusterLabelFilter filter, Duration step, TimeRange timeRange) {
         String instance = labels.path("instance").asText(labels.path("repo").asText());
         List<FiredAlert> episodes = new ArrayList<>();
         int first = 0;
@@ -82,9 +83,9 @@ public final class AlertHistory {
                 episodes.add(new FiredAlert(
                         labels.path("alertname").asText(),
                         labels.path("severity").asText(),
-                        ours.nodeOfInstance().getOrDefault(instance, instance),
+                        filter.nodeOfInstance().getOrDefault(instance, instance),
                         times.get(first),
-                        stretch.contains(next) ? next : null));
+                        timeRange.contains(next) ? next : null));
                 first = i + 1;
             }
         }
@@ -97,12 +98,12 @@ public final class AlertHistory {
 
     /** What tells this cluster's alerts from those of everything else that the same Prometheus watches. */
     private record ClusterLabelFilter(Set<String> clusters, Map<String, String> nodeOfInstance) {
-        static ClusterLabelFilter of(PrometheusClient client, String context, Map<String, String> nodeAt) {
+        static ClusterLabelFilter of(PrometheusClient client, String context, Map<String, String> nodeIdsByAddress) {
             Set<String> clusters = new HashSet<>();
             Set<String> others = new HashSet<>();
             Map<String, String> instances = new HashMap<>();
             for (JsonNode target : client.targets()) {
-                String node = nodeAt.get(PrometheusClient.addressOf(target));
+                String node = nodeIdsByAddress.get(PrometheusClient.addressOf(target));
                 JsonNode labels = target.path("labels");
                 (node == null ? others : clusters).add(labels.path("cluster").asText());
                 if (node != null) {
@@ -123,7 +124,7 @@ public final class AlertHistory {
             return new ClusterLabelFilter(clusters, instances);
         }
 
-        boolean include(JsonNode labels) {
+        boolean matches(JsonNode labels) {
             return clusters.contains(labels.path("cluster").asText())
                     || nodeOfInstance.containsKey(labels.path("instance").asText());
         }

@@ -22,48 +22,48 @@ public final class Baseline {
     public static final int DAYS_NEEDED = 2;
 
     /** So many high minutes are a spell. One more among them may be low. */
-    private static final int SPELL_MINUTES = 5;
+    private static final int MIN_ANOMALY_MINUTES = 5;
     /** They may be spread over this time, because quiet minutes do not count. */
-    private static final Duration SPREAD = Duration.ofMinutes(15);
+    private static final Duration DETECTION_WINDOW = Duration.ofMinutes(15);
     /** A spell is over if nothing has been measured for this long. */
-    private static final Duration FRESH = Duration.ofMinutes(3);
+    private static final Duration MAX_SAMPLE_AGE = Duration.ofMinutes(3);
     /** Looking back, so many more low minutes than high ones show that the spell had not begun. */
     private static final int CALM_MINUTES = 30;
     /** A minute belongs to a spell if it reaches this share of the spell's level. */
-    private static final double HIGH = 1 / 3.0;
+    private static final double HIGH_FRACTION = 1 / 3.0;
     /** A level is far from another if it is this many times as high. */
-    private static final int FAR = 4;
+    private static final int DEVIATION_FACTOR = 4;
     /** A nightly job starts a little early or late, and an hour off once the clocks have changed. */
-    private static final Duration SAME_TIME = Duration.ofMinutes(90);
+    private static final Duration TIME_OF_DAY_TOLERANCE = Duration.ofMinutes(90);
 
-    private final Indicator vital;
+    private final Indicator indicator;
     private final NavigableMap<Instant, Long> minutes;
 
     /** @param minutes only those in which enough was measured */
-    Baseline(Indicator vital, NavigableMap<Instant, Long> minutes) {
-        this.vital = vital;
+    Baseline(Indicator indicator, NavigableMap<Instant, Long> minutes) {
+        this.indicator = indicator;
         this.minutes = minutes;
     }
 
     /** Empty if the figure is harmless now, or has been as high for as long as the minutes go back. */
-    public Optional<Anomaly> spell(Instant now) {
-        List<Long> last = minutes.tailMap(now.minus(SPREAD), true).descendingMap().values().stream()
-                .limit(SPELL_MINUTES + 1)
+    public Optional<Anomaly> anomaly(Instant now) {
+        List<Long> last = minutes.tailMap(now.minus(DETECTION_WINDOW), true).descendingMap().values().stream()
+                .limit(MIN_ANOMALY_MINUTES + 1)
                 .toList();
         long level = median(last);
-        if (vital.isHarmless(level)
-                || minutes.lastKey().isBefore(now.minus(FRESH))
-                || last.get(0) < HIGH * level
-                || last.stream().filter(value -> value >= HIGH * level).count() < SPELL_MINUTES) {
+        if (indicator.isHarmless(level)
+                || minutes.lastKey().isBefore(now.minus(MAX_SAMPLE_AGE))
+                || last.get(0) < HIGH_FRACTION * level
+                || last.stream().filter(value -> value >= HIGH_FRACTION * level).count() < MIN_ANOMALY_MINUTES) {
             return Optional.empty();
         }
-        Instant since = start(HIGH * level);
+        Instant since = start(HIGH_FRACTION * level);
         List<Long> before = minutes.headMap(since, false).descendingMap().values().stream()
                 .limit(CALM_MINUTES)
                 .toList();
-        return before.size() < SPELL_MINUTES || median(before) >= HIGH * level
+        return before.size() < MIN_ANOMALY_MINUTES || median(before) >= HIGH_FRACTION * level
                 ? Optional.empty()
-                : Optional.of(new Anomaly(vital, since, level, median(before)));
+                : Optional.of(new Anomaly(indicator, since, level, median(before)));
     }
 
     /** The minute from which on high minutes outnumber low ones the most, so a short lull does not end a spell. */
@@ -84,19 +84,21 @@ public final class Baseline {
     }
 
     /** A spell is unusual if any of its hours is, so a nightly backup does not hide what began at noon. */
-    public AnomalyClassification standing(Anomaly spell, Instant now) {
-        Baseline earlier = new Baseline(vital, new TreeMap<>(minutes.headMap(spell.since(), false)));
-        if (!earlier.knowsItsDays()) {
-            boolean far = earlier.minutes.size() >= 2 * CALM_MINUTES && spell.level() >= FAR * spell.before();
-            return far ? AnomalyClassification.NEW : AnomalyClassification.USUAL;
+    public AnomalyClassification classify(Anomaly anomaly, Instant now) {
+        Baseline earlier = new Baseline(indicator, new TreeMap<>(minutes.headMap(anomaly.since(), false)));
+        if (!earlier.hasEnoughHistory()) {
+            boolean significant = earlier.minutes.size() >= 2 * CALM_MINUTES
+                    && anomaly.level() >= DEVIATION_FACTOR * anomaly.before();
+            return significant ? AnomalyClassification.NEW : AnomalyClassification.USUAL;
         }
-        boolean unusual = Stream.iterate(now, time -> !time.isBefore(spell.since()), time -> time.minusSeconds(3600))
+        boolean unusual = Stream.iterate(now, time -> !time.isBefore(anomaly.since()), time -> time.minusSeconds(3600))
                 .limit(24)
-                .anyMatch(time -> spell.level() >= FAR * earlier.usualAt(time).orElseGet(earlier::usualAtAnyTime));
+                .anyMatch(time -> anomaly.level()
+                        >= DEVIATION_FACTOR * earlier.usualAt(time).orElseGet(earlier::usualAtAnyTime));
         return unusual ? AnomalyClassification.UNUSUAL : AnomalyClassification.USUAL;
     }
 
-    private boolean knowsItsDays() {
+    private boolean hasEnoughHistory() {
         return minutes.size() >= 2 * CALM_MINUTES
                 && Duration.between(minutes.firstKey(), minutes.lastKey()).toDays() >= DAYS_NEEDED;
     }
@@ -109,10 +111,11 @@ public final class Baseline {
         Map<Integer, Long> byAge = new HashMap<>();
         for (int age = 1; age <= GrowthRate.WEEK; age++) {
             Instant then = time.minus(Duration.ofDays(age));
-            Collection<Long> around =
-                    minutes.subMap(then.minus(SAME_TIME), then.plus(SAME_TIME)).values();
-            if (around.size() >= SPELL_MINUTES) {
-                byAge.put(age, highestLasting(new ArrayList<>(around)));
+            Collection<Long> around = minutes.subMap(
+                            then.minus(TIME_OF_DAY_TOLERANCE), then.plus(TIME_OF_DAY_TOLERANCE))
+                    .values();
+            if (around.size() >= MIN_ANOMALY_MINUTES) {
+                byAge.put(age, highestSustained(new ArrayList<>(around)));
             }
         }
         return byAge.isEmpty()
@@ -124,10 +127,10 @@ public final class Baseline {
         return Math.round(Quantile.of(minutes.values().stream().mapToDouble(Long::doubleValue), 0.9));
     }
 
-    private static long highestLasting(List<Long> values) {
+    private static long highestSustained(List<Long> values) {
         long highest = 0;
-        for (int end = SPELL_MINUTES; end <= values.size(); end++) {
-            highest = Math.max(highest, median(values.subList(end - SPELL_MINUTES, end)));
+        for (int end = MIN_ANOMALY_MINUTES; end <= values.size(); end++) {
+            highest = Math.max(highest, median(values.subList(end - MIN_ANOMALY_MINUTES, end)));
         }
         return highest;
     }

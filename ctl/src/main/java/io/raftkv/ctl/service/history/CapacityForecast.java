@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /** When a node's disk or memory will be full if it goes on growing as it has. */
 public sealed interface CapacityForecast {
     /** Hours before this are not used, so there is no need to ask for them. */
-    Duration LOOKS_BACK = Duration.ofDays(12 * GrowthRate.WEEK + 1);
+    Duration LOOKBACK = Duration.ofDays(12 * GrowthRate.WEEK + 1);
     /** What will be full within this time needs attention now. */
     Duration SOON = Duration.ofDays(30);
     /** Nothing is foretold beyond this. */
@@ -26,12 +26,12 @@ public sealed interface CapacityForecast {
     int DAYS_NEEDED = GrowthRate.WEEK + 1;
 
     /** What follows "the disk" or "the memory" in a sentence. */
-    String inWords(ZoneId zone);
+    String describe(ZoneId zone);
 
     /** @param days on how many days the node has run */
     record TooFewDays(int days) implements CapacityForecast {
         @Override
-        public String inWords(ZoneId zone) {
+        public String describe(ZoneId zone) {
             return "has no forecast yet: " + DAYS_NEEDED + " days of history are required, and there "
                     + (days == 1 ? "is 1" : "are " + days);
         }
@@ -40,7 +40,7 @@ public sealed interface CapacityForecast {
     /** It shrinks, only goes up and down, or grows too slowly to be full within the {@link #HORIZON}. */
     record NotFilling(long bytesPerDay) implements CapacityForecast {
         @Override
-        public String inWords(ZoneId zone) {
+        public String describe(ZoneId zone) {
             return "is not filling up";
         }
     }
@@ -53,13 +53,13 @@ public sealed interface CapacityForecast {
         }
 
         @Override
-        public String inWords(ZoneId zone) {
+        public String describe(ZoneId zone) {
             LocalDate first = LocalDate.ofInstant(earliest, zone);
             String range = latest.map(time -> LocalDate.ofInstant(time, zone))
                     .map(last -> last.equals(first) ? "" : " (between " + first + " and " + last + ")")
                     .orElse(" (" + first + " at the earliest)");
             return "will be full around " + LocalDate.ofInstant(likely, zone) + range + " at "
-                    + HumanSize.of(bytesPerDay) + " per day";
+                    + HumanSize.format(bytesPerDay) + " per day";
         }
     }
 
@@ -82,7 +82,8 @@ public sealed interface CapacityForecast {
         GrowthRate growth = GrowthRate.of(levels);
         HistorySample last = last(days);
         double halfDay = Math.max(0, growth.likely()) / 2;
-        double passing = Quantile.median(levels.keySet().stream().mapToDouble(age -> peaks.get(age) - levels.get(age)));
+        double transientBytes =
+                Quantile.median(levels.keySet().stream().mapToDouble(age -> peaks.get(age) - levels.get(age)));
         double log = Quantile.of(
                 days.headMap(4 * GrowthRate.WEEK).values().stream()
                         .flatMap(List::stream)
@@ -90,9 +91,9 @@ public sealed interface CapacityForecast {
                 0.95);
         // Room that has just been made counts at once. A file that has just come may be gone in an hour.
         double level = Math.min(used.applyAsDouble(last), levels.firstEntry().getValue() + halfDay);
-        double room = last.get(HistoryMetric.DISK_BYTES) - reserveBytes - level;
-        double teeth = log + Math.max(0, passing - halfDay);
-        return of(growth, last.time(), room - teeth, teeth);
+        double headroom = last.get(HistoryMetric.DISK_BYTES) - reserveBytes - level;
+        double sawtoothBytes = log + Math.max(0, transientBytes - halfDay);
+        return of(growth, last.time(), headroom - sawtoothBytes, sawtoothBytes);
     }
 
     /**
@@ -116,21 +117,21 @@ public sealed interface CapacityForecast {
         return of(GrowthRate.of(levels), last.time(), last.get(HistoryMetric.HEAP_MAX_BYTES) - level, garbage);
     }
 
-    /** @param swing how much of the level comes and goes, so that {@code room} is not known exactly */
-    private static CapacityForecast of(GrowthRate growth, Instant now, double room, double swing) {
-        long pace = Math.round(growth.likely());
-        Optional<Instant> likely = after(now, growth.likelyDays(room));
+    /** @param fluctuation how much of the level comes and goes, so that {@code headroom} is not known exactly */
+    private static CapacityForecast of(GrowthRate growth, Instant now, double headroom, double fluctuation) {
+        long rate = Math.round(growth.likely());
+        Optional<Instant> likely = after(now, growth.likelyDays(headroom));
         boolean lostInNoise = growth.slowest() <= 0 && growth.fastest() > 3 * growth.likely();
-        if (lostInNoise || pace <= 0 || likely.isEmpty()) {
-            return new NotFilling(pace);
+        if (lostInNoise || rate <= 0 || likely.isEmpty()) {
+            return new NotFilling(rate);
         }
         // It is the busiest day of a week that fills the last of the room.
-        double unknown = swing / 2 + 2 * growth.likely();
+        double uncertainty = fluctuation / 2 + 2 * growth.likely();
         return new Full(
-                pace,
+                rate,
                 likely.get(),
-                after(now, growth.fewestDays(room - unknown)).orElseThrow(),
-                after(now, growth.mostDays(Math.max(0, room) + unknown)));
+                after(now, growth.minDays(headroom - uncertainty)).orElseThrow(),
+                after(now, growth.maxDays(Math.max(0, headroom) + uncertainty)));
     }
 
     private static Optional<Instant> after(Instant now, double days) {
@@ -140,10 +141,11 @@ public sealed interface CapacityForecast {
                         now.plusSeconds(Math.round(days * Duration.ofDays(1).toSeconds())));
     }
 
-    /** The hours that know {@code measure}, by their age in days before the last one. Days with few are left out. */
-    private static NavigableMap<Integer, List<HistorySample>> days(List<HistorySample> hours, HistoryMetric measure) {
+    /** The hours that know {@code historyMetric}, by their age in days before the last one. Days with few are left out. */
+    private static NavigableMap<Integer, List<HistorySample>> days(
+            List<HistorySample> hours, HistoryMetric historyMetric) {
         List<HistorySample> known =
-                hours.stream().filter(hour -> hour.get(measure) > 0).toList();
+                hours.stream().filter(hour -> hour.get(historyMetric) > 0).toList();
         NavigableMap<Integer, List<HistorySample>> days = known.stream()
                 .collect(Collectors.groupingBy(
                         hour -> (int) Duration.between(
@@ -152,15 +154,15 @@ public sealed interface CapacityForecast {
                         TreeMap::new,
                         Collectors.toList()));
         days.entrySet()
-                .removeIf(day -> day.getKey() >= LOOKS_BACK.toDays()
+                .removeIf(day -> day.getKey() >= LOOKBACK.toDays()
                         || (day.getKey() > 0 && day.getValue().size() < 12));
         return days;
     }
 
     private static NavigableMap<Integer, Double> levels(
-            NavigableMap<Integer, List<HistorySample>> days, ToDoubleFunction<HistorySample> figure, double quantile) {
+            NavigableMap<Integer, List<HistorySample>> days, ToDoubleFunction<HistorySample> metric, double quantile) {
         NavigableMap<Integer, Double> levels = new TreeMap<>();
-        days.forEach((age, hours) -> levels.put(age, Quantile.of(hours.stream().mapToDouble(figure), quantile)));
+        days.forEach((age, hours) -> levels.put(age, Quantile.of(hours.stream().mapToDouble(metric), quantile)));
         return levels;
     }
 

@@ -18,60 +18,63 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
 
     private static final int RECENT_WEEKS = 4;
     /** A day is a jump if it moves this many times as far as the busiest day of an ordinary week. */
-    private static final double JUMP = 3;
+    private static final double JUMP_FACTOR = 3;
     /** However even the past was, the future may differ from it by this share. */
-    private static final double LEAST_DOUBT = 0.07;
+    private static final double MIN_UNCERTAINTY = 0.07;
     /** A pace that has changed by more than these shares a day has taken a step, and will not go on like that. */
-    private static final double RISING_MAX = 0.007;
+    private static final double MAX_ACCELERATION = 0.007;
 
-    private static final double FADING_MAX = 0.002;
+    private static final double MAX_DECELERATION = 0.002;
     /** A pace that rises by this share a day, and so doubles in about a year, is lost in the noise of a few weeks. */
-    private static final double RISING_UNSEEN = 0.002;
+    private static final double UNDETECTABLE_ACCELERATION = 0.002;
 
     /** @param levels by the age of the day, 0 being the last; they span a week or more, and may have gaps */
     static GrowthRate of(NavigableMap<Integer, Double> levels) {
-        double[] moves = moves(levels);
-        double limit = JUMP * Quantile.of(Arrays.stream(moves).map(Math::abs), 1 - 1.0 / (WEEK + 2));
-        double ordinary = Arrays.stream(moves)
-                .filter(move -> Math.abs(move) <= limit)
+        double[] dailyDeltas = dailyDeltas(levels);
+        double limit = JUMP_FACTOR * Quantile.of(Arrays.stream(dailyDeltas).map(Math::abs), 1 - 1.0 / (WEEK + 2));
+        double ordinary = Arrays.stream(dailyDeltas)
+                .filter(delta -> Math.abs(delta) <= limit)
                 .average()
                 .orElse(0);
-        double[] days = Arrays.stream(moves)
-                .map(move -> Math.abs(move) <= limit ? move : ordinary)
+        double[] days = Arrays.stream(dailyDeltas)
+                .map(delta -> Math.abs(delta) <= limit ? delta : ordinary)
                 .toArray();
         double[] weeks = IntStream.range(0, days.length / WEEK)
                 .mapToDouble(week -> mean(days, week * WEEK, (week + 1) * WEEK))
                 .toArray();
 
         double likely = mean(weeks, 0, RECENT_WEEKS);
-        double lately = mean(weeks, 0, 2);
+        double recent = mean(weeks, 0, 2);
         double overall = mean(weeks, 0, weeks.length);
-        double scatter = weeks.length > 2 ? scatter(weeks) : scatter(days) / Math.sqrt(WEEK);
-        double doubt = LEAST_DOUBT * Math.abs(likely) + 1.5 * scatter / Math.sqrt(weeks.length);
+        double noise = weeks.length > 2 ? noise(weeks) : noise(days) / Math.sqrt(WEEK);
+        double uncertainty = MIN_UNCERTAINTY * Math.abs(likely) + 1.5 * noise / Math.sqrt(weeks.length);
         return new GrowthRate(
                 likely,
-                Math.min(likely, Math.min(lately, overall)) - doubt,
-                Math.max(likely, Math.max(lately, overall)) + doubt + recurringJumps(moves, limit),
-                Math.max(-FADING_MAX * Math.abs(likely), Math.min(RISING_MAX * Math.abs(likely), change(weeks))));
+                Math.min(likely, Math.min(recent, overall)) - uncertainty,
+                Math.max(likely, Math.max(recent, overall)) + uncertainty + recurringJumps(dailyDeltas, limit),
+                Math.max(
+                        -MAX_DECELERATION * Math.abs(likely),
+                        Math.min(MAX_ACCELERATION * Math.abs(likely), change(weeks))));
     }
 
     /** What each day has added, the last day first. The days of a gap share what was added during it. */
-    private static double[] moves(NavigableMap<Integer, Double> levels) {
+    private static double[] dailyDeltas(NavigableMap<Integer, Double> levels) {
         int first = levels.firstKey();
-        double[] moves = new double[levels.lastKey() - first];
+        double[] dailyDeltas = new double[levels.lastKey() - first];
         levels.headMap(levels.lastKey()).forEach((age, level) -> {
             int before = levels.higherKey(age);
-            Arrays.fill(moves, age - first, before - first, (level - levels.get(before)) / (before - age));
+            Arrays.fill(dailyDeltas, age - first, before - first, (level - levels.get(before)) / (before - age));
         });
-        return moves;
+        return dailyDeltas;
     }
 
     /** What jumps add a day if they come again and again and stay, as a monthly import does. */
-    private static double recurringJumps(double[] moves, double limit) {
-        double[] jumps =
-                Arrays.stream(moves).filter(move -> Math.abs(move) > limit).toArray();
+    private static double recurringJumps(double[] dailyDeltas, double limit) {
+        double[] jumps = Arrays.stream(dailyDeltas)
+                .filter(delta -> Math.abs(delta) > limit)
+                .toArray();
         boolean recur = Arrays.stream(jumps).map(Math::signum).sum() >= 2;
-        return recur ? Math.max(0, Arrays.stream(jumps).sum()) / moves.length : 0;
+        return recur ? Math.max(0, Arrays.stream(jumps).sum()) / dailyDeltas.length : 0;
     }
 
     /** Compares the later half of the weeks with the earlier half. */
@@ -81,7 +84,7 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
     }
 
     /** The standard deviation, taken from neighbours so that a trend does not count as noise. */
-    private static double scatter(double[] values) {
+    private static double noise(double[] values) {
         return Math.sqrt(IntStream.range(1, values.length)
                         .mapToDouble(i -> Math.pow(values[i] - values[i - 1], 2))
                         .average()
@@ -95,24 +98,26 @@ record GrowthRate(double likely, double slowest, double fastest, double change) 
                 .orElse(0);
     }
 
-    double likelyDays(double room) {
-        return days(room, likely, 0);
+    double likelyDays(double headroom) {
+        return days(headroom, likely, 0);
     }
 
-    double fewestDays(double room) {
-        return days(room, fastest, Math.max(0, change) + RISING_UNSEEN * Math.abs(likely));
+    double minDays(double headroom) {
+        return days(headroom, fastest, Math.max(0, change) + UNDETECTABLE_ACCELERATION * Math.abs(likely));
     }
 
-    double mostDays(double room) {
-        return days(room, slowest, Math.min(0, change));
+    double maxDays(double headroom) {
+        return days(headroom, slowest, Math.min(0, change));
     }
 
-    /** Solves {@code room = pace * days + change * days^2 / 2}; infinite if the room is never used up. */
-    private static double days(double room, double pace, double change) {
-        if (room <= 0) {
+    /** Solves {@code headroom = pace * days + change * days^2 / 2}; infinite if the room is never used up. */
+    private static double days(double headroom, double rate, double change) {
+        if (headroom <= 0) {
             return 0;
         }
-        double square = pace * pace + 2 * change * room;
-        return pace <= 0 || square < 0 ? Double.POSITIVE_INFINITY : 2 * room / (pace + Math.sqrt(square));
+        double discriminant = rate * rate + 2 * change * headroom;
+        return rate <= 0 || discriminant < 0
+                ? Double.POSITIVE_INFINITY
+                : 2 * headroom / (rate + Math.sqrt(discriminant));
     }
 }

@@ -23,78 +23,82 @@ import java.util.Optional;
 
 /** Asks nodes what they remember: the agent of a node that runs, the files on the machine of one that does not. */
 public final class HistoryClient {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterStatus status;
     private final AgentLocator agents;
     private final Context context;
-    private final Optional<Hosts> hosts;
+    private final Optional<Hosts> readFromHosts;
 
-    /** @param hosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
-    public HistoryClient(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> hosts) {
+    /** @param readFromHosts gives access to the files of nodes that are down; if empty, those nodes are skipped */
+    public HistoryClient(ClusterStatus status, AgentLocator agents, Context context, Optional<Hosts> readFromHosts) {
         this.status = status;
         this.agents = agents;
         this.context = context;
-        this.hosts = hosts;
+        this.readFromHosts = readFromHosts;
     }
 
     /** Asks all at once. A node that tells nothing is no error: {@link NodeHistory#missing} says why. */
-    public List<NodeHistory> of(List<NodeStatus> nodes, NodeHistoryQuery question) {
-        return Parallel.each(nodes, node -> of(node, question));
+    public List<NodeHistory> fetch(List<NodeStatus> nodes, NodeHistoryQuery nodeHistoryQuery) {
+        return Parallel.map(nodes, node -> fetch(node, nodeHistoryQuery));
     }
 
-    public NodeHistory of(NodeStatus node, NodeHistoryQuery question) {
+    public NodeHistory fetch(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
         try {
             if (node.isUp() && node.http() != null) {
-                return ofAgent(node, question);
+                return fetchFromAgent(node, nodeHistoryQuery);
             }
-            return hosts.flatMap(access -> context.node(node.id()).map(entry -> ofFiles(access, entry, question)))
-                    .orElseGet(() -> NodeHistory.unknown(node.id(), "the node is down"));
+            return readFromHosts
+                    .flatMap(access ->
+                            context.node(node.id()).map(entry -> fetchFromFiles(access, entry, nodeHistoryQuery)))
+                    .orElseGet(() -> NodeHistory.unavailable(node.id(), "the node is down"));
         } catch (CtlException e) {
-            boolean tooOld = e instanceof AgentException refusal
-                    ? refusal.errorCode() == ErrorCode.UNKNOWN_PATH
+            boolean tooOld = e instanceof AgentException agentError
+                    ? agentError.errorCode() == ErrorCode.UNKNOWN_PATH
                     : e.exitCode() == ExitCode.USAGE;
-            return NodeHistory.unknown(
+            return NodeHistory.unavailable(
                     node.id(), tooOld ? NodeHistory.TOO_OLD : e.getMessage().replace(node.id() + ": ", ""));
         }
     }
 
-    private NodeHistory ofAgent(NodeStatus node, NodeHistoryQuery question) {
-        AgentClient agent = agents.agentOf(status, node).withTimeout(ANSWER_MAX);
+    private NodeHistory fetchFromAgent(NodeStatus node, NodeHistoryQuery nodeHistoryQuery) {
+        AgentClient agent = agents.agentOf(status, node).withTimeout(RESPONSE_TIMEOUT);
         // Asked for nothing, it answers at once, so the time of that answer is known well.
         long before = System.currentTimeMillis();
-        long there =
-                agent.history(question.step(), Instant.EPOCH, Instant.EPOCH).nowMillis();
+        long nodeMillis = agent.history(nodeHistoryQuery.step(), Instant.EPOCH, Instant.EPOCH)
+                .nowMillis();
         long after = System.currentTimeMillis();
-        Duration ahead = Duration.ofMillis(there >= before && there <= after ? 0 : there - (before + after) / 2);
-        NodeHistoryQuery shifted = question.byClockAhead(ahead);
-        return past(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
+        Duration ahead =
+                Duration.ofMillis(nodeMillis >= before && nodeMillis <= after ? 0 : nodeMillis - (before + after) / 2);
+        NodeHistoryQuery shifted = nodeHistoryQuery.shiftedBy(ahead);
+        return toHistory(node.id(), agent.history(shifted.step(), shifted.since(), shifted.until()), ahead);
     }
 
-    private static NodeHistory ofFiles(Hosts hosts, NodeEntry node, NodeHistoryQuery asked) {
-        ClockOffset clock = hosts.host(node).clock();
+    private static NodeHistory fetchFromFiles(Hosts readFromHosts, NodeEntry node, NodeHistoryQuery requested) {
+        ClockOffset clock = readFromHosts.host(node).clock();
         Duration ahead = Duration.ofMillis(Math.abs(clock.millis()) <= clock.errorMillis() ? 0 : clock.millis());
-        NodeHistoryQuery question = asked.byClockAhead(ahead);
-        StringBuilder answer = new StringBuilder();
-        hosts.offlineAgent(node)
+        NodeHistoryQuery nodeHistoryQuery = requested.shiftedBy(ahead);
+        StringBuilder output = new StringBuilder();
+        readFromHosts
+                .offlineAgent(node)
                 .run(
                         List.of(
                                 "past",
                                 "--output=json",
-                                "--step=" + question.step(),
-                                "--since=" + question.since(),
-                                "--until=" + question.until(),
+                                "--step=" + nodeHistoryQuery.step(),
+                                "--since=" + nodeHistoryQuery.since(),
+                                "--until=" + nodeHistoryQuery.until(),
                                 node.dataDirectory().toString()),
-                        answer::append);
+                        output::append);
         try {
-            return past(node.id(), Json.mapper().readValue(answer.toString(), HistoryResponse.class), ahead);
+            return toHistory(node.id(), Json.mapper().readValue(output.toString(), HistoryResponse.class), ahead);
         } catch (JsonProcessingException e) {
-            return NodeHistory.unknown(node.id(), "the host returned output that cannot be parsed");
+            return NodeHistory.unavailable(node.id(), "the host returned output that cannot be parsed");
         }
     }
 
-    private static NodeHistory past(String id, HistoryResponse told, Duration clockAhead) {
-        Optional<Instant> oldest = Optional.ofNullable(told.oldestMillis()).map(Instant::ofEpochMilli);
-        return new NodeHistory(id, told.samples(), told.events(), oldest, clockAhead, Optional.empty());
+    private static NodeHistory toHistory(String id, HistoryResponse response, Duration clockAhead) {
+        Optional<Instant> oldest = Optional.ofNullable(response.oldestMillis()).map(Instant::ofEpochMilli);
+        return new NodeHistory(id, response.samples(), response.events(), oldest, clockAhead, Optional.empty());
     }
 }

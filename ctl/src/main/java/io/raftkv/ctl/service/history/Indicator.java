@@ -18,15 +18,15 @@ public enum Indicator {
     /** The percentile of fewer requests is chance. */
     private static final int REQUESTS_MIN = 20;
 
-    private final long harmless;
+    private final long threshold;
 
-    Indicator(long harmless) {
-        this.harmless = harmless;
+    Indicator(long threshold) {
+        this.threshold = threshold;
     }
 
     /** Nobody is bothered by so little, however much less is usual. */
     boolean isHarmless(long value) {
-        return value < harmless;
+        return value < threshold;
     }
 
     long of(HistorySample minute) {
@@ -51,14 +51,14 @@ public enum Indicator {
         };
     }
 
-    public String inWords(long value) {
+    public String format(long value) {
         if (this == FAILURES) {
-            return value == 0 ? "none" : figure(value / 10.0) + "%";
+            return value == 0 ? "none" : formatNumber(value / 10.0) + "%";
         }
-        return value < 1_000_000 ? figure(value / 1e3) + " ms" : figure(value / 1e6) + " s";
+        return value < 1_000_000 ? formatNumber(value / 1e3) + " ms" : formatNumber(value / 1e6) + " s";
     }
 
-    private static String figure(double value) {
+    private static String formatNumber(double value) {
         String format = value < 0.1 ? "%.2f" : value < 10 ? "%.1f" : "%.0f";
         return String.format(Locale.ROOT, format, value).replaceFirst("\\.0$", "");
     }

@@ -31,7 +31,7 @@ public final class IndicatorBaselines {
                     Instant time = HistoryResolution.MINUTE.startOf(
                             minute.time().plusSeconds(30).minus(node.clockAhead()));
                     warm.put(time, minute);
-                    cluster.merge(time, minute, HistorySample::and);
+                    cluster.merge(time, minute, HistorySample::merge);
                 }
             }
             nodes.put(node.id(), warm);
@@ -39,21 +39,21 @@ public final class IndicatorBaselines {
     }
 
     /** Times are those of the slowest node. */
-    public Baseline ofCluster(Indicator vital) {
-        return course(vital, cluster);
+    public Baseline ofCluster(Indicator indicator) {
+        return baseline(indicator, cluster);
     }
 
-    public Baseline ofNode(String id, Indicator vital) {
-        return course(vital, nodes.getOrDefault(id, Map.of()));
+    public Baseline ofNode(String id, Indicator indicator) {
+        return baseline(indicator, nodes.getOrDefault(id, Map.of()));
     }
 
-    private Baseline course(Indicator vital, Map<Instant, HistorySample> minutes) {
+    private Baseline baseline(Indicator indicator, Map<Instant, HistorySample> minutes) {
         NavigableMap<Instant, Long> values = new TreeMap<>();
         minutes.forEach((time, minute) -> {
-            if (vital.isMeasured(minute, cluster.get(time))) {
-                values.put(time, vital.of(minute));
+            if (indicator.isMeasured(minute, cluster.get(time))) {
+                values.put(time, indicator.of(minute));
             }
         });
-        return new Baseline(vital, values);
+        return new Baseline(indicator, values);
     }
 }

@@ -41,7 +41,7 @@ public record NodeHistory(
                 Optional.empty());
     }
 
-    public static NodeHistory unknown(String id, String why) {
-        return new NodeHistory(id, List.of(), List.of(), Optional.empty(), Duration.ZERO, Optional.of(why));
+    public static NodeHistory unavailable(String id, String reason) {
+        return new NodeHistory(id, List.of(), List.of(), Optional.empty(), Duration.ZERO, Optional.of(reason));
     }
 }

@@ -10,7 +10,7 @@ import java.time.Instant;
  * @param until exclusive
  */
 public record NodeHistoryQuery(HistoryResolution step, Instant since, Instant until) {
-    NodeHistoryQuery byClockAhead(Duration ahead) {
+    NodeHistoryQuery shiftedBy(Duration ahead) {
         return new NodeHistoryQuery(step, since.plus(ahead), until.plus(ahead));
     }
 }

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 /** Since when a finding has been true, as far as the nodes remember. Times are by this machine's clock. */
 public final class ProblemStartTimes {
     /** A new leader notices within this time that a member is silent. */
-    private static final Duration NOTICED = Duration.ofSeconds(30);
+    private static final Duration DETECTION_TIME = Duration.ofSeconds(30);
     /** A node that runs writes a sample more often than this. */
-    private static final Duration SIGN_OF_LIFE = Duration.ofMinutes(2);
+    private static final Duration MAX_SAMPLE_INTERVAL = Duration.ofMinutes(2);
 
     private final ClusterStatus status;
     private final List<NodeHistory> minutes;
@@ -60,11 +60,11 @@ public final class ProblemStartTimes {
 
     /** Each answer measures it anew. One figure for each node keeps an event that was told twice the same. */
     private Duration clockAhead(String id) {
-        return pasts(id).findFirst().map(NodeHistory::clockAhead).orElse(Duration.ZERO);
+        return histories(id).findFirst().map(NodeHistory::clockAhead).orElse(Duration.ZERO);
     }
 
     /** What has to be asked for to date a finding of {@code raftkvctl status}. Events come with either step. */
-    public static Set<HistoryResolution> needs(ClusterFinding finding) {
+    public static Set<HistoryResolution> requiredResolutions(ClusterFinding finding) {
         return switch (finding.code()) {
             case "NO_LEADER", "LAG" -> Set.of(HistoryResolution.MINUTE, HistoryResolution.HOUR);
             case "NODE_DOWN", "NODE_DEGRADED", "NO_VOTE", "DISK", "DISK_RESERVE" -> Set.of(HistoryResolution.HOUR);
@@ -73,13 +73,13 @@ public final class ProblemStartTimes {
     }
 
     /** Since when the finding has been true, in this machine's time zone. */
-    public static Optional<String> inWords(ClusterFinding finding) {
+    public static Optional<String> format(ClusterFinding finding) {
         return Optional.ofNullable(finding.sinceMillis())
-                .map(millis -> inWords(Instant.ofEpochMilli(millis), Instant.now(), ZoneId.systemDefault()));
+                .map(millis -> format(Instant.ofEpochMilli(millis), Instant.now(), ZoneId.systemDefault()));
     }
 
     /** {@code 09:12 today}, {@code 23:40 yesterday} or {@code 2026-12-17 03:00}. */
-    public static String inWords(Instant time, Instant now, ZoneId zone) {
+    public static String format(Instant time, Instant now, ZoneId zone) {
         LocalDate day = LocalDate.ofInstant(time, zone);
         LocalDate today = LocalDate.ofInstant(now, zone);
         String clock = DateTimeFormatter.ofPattern("HH:mm").format(time.atZone(zone));
@@ -92,18 +92,18 @@ public final class ProblemStartTimes {
     public Optional<Instant> of(ClusterFinding finding) {
         String id = finding.node();
         Optional<Instant> onset = switch (finding.code()) {
-            case "NODE_DOWN" -> down(id, now.minus(SIGN_OF_LIFE));
-            case "SERVICE_DOWN", "PORT_TAKEN" -> down(id, Instant.MAX);
-            case "NO_LEADER" -> leaderless();
-            case "NO_VOTE" -> inThisRun(id, HistoryEvent.FENCED).or(() -> silent(id));
+            case "NODE_DOWN" -> downSince(id, now.minus(MAX_SAMPLE_INTERVAL));
+            case "SERVICE_DOWN", "PORT_TAKEN" -> downSince(id, Instant.MAX);
+            case "NO_LEADER" -> leaderlessSince();
+            case "NO_VOTE" -> firstSinceStart(id, HistoryEvent.FENCED).or(() -> unreachableSince(id));
             case "NODE_DEGRADED" ->
-                inThisRun(id, HistoryEvent.FENCED, HistoryEvent.FILES_GONE, HistoryEvent.DATA_DIFFERS);
-            case "DATA_DIFFERS" -> inThisRun(id, HistoryEvent.DATA_DIFFERS);
-            case "SNAPSHOT_DAMAGED" -> inThisRun(id, HistoryEvent.SNAPSHOT_DAMAGED);
+                firstSinceStart(id, HistoryEvent.FENCED, HistoryEvent.FILES_GONE, HistoryEvent.DATA_DIFFERS);
+            case "DATA_DIFFERS" -> firstSinceStart(id, HistoryEvent.DATA_DIFFERS);
+            case "SNAPSHOT_DAMAGED" -> firstSinceStart(id, HistoryEvent.SNAPSHOT_DAMAGED);
             case "SNAPSHOTS_FAIL" -> last(id, HistoryEvent.SNAPSHOT_FAILED).map(ClockAdjustedEvent::time);
-            case "DISK_RESERVE" -> roomLow(id);
-            case "DISK" -> lastWell(id, ProblemStartTimes::hasRoom);
-            case "LAG" -> lagging(id);
+            case "DISK_RESERVE" -> lowDiskSince(id);
+            case "DISK" -> lastHealthy(id, ProblemStartTimes::hasDiskSpace);
+            case "LAG" -> laggingSince(id);
             default -> Optional.empty();
         };
         return onset.map(time -> time.isAfter(now) ? now : time);
@@ -114,114 +114,125 @@ public final class ProblemStartTimes {
      *
      * @param mayRunAfter with a later sign of life it may still run, and only be out of reach
      */
-    private Optional<Instant> down(String id, Instant mayRunAfter) {
-        Optional<ClockAdjustedEvent> own =
+    private Optional<Instant> downSince(String id, Instant mayRunAfter) {
+        Optional<ClockAdjustedEvent> lifecycleEvent =
                 last(id, HistoryEvent.STARTED, HistoryEvent.STOPPED, HistoryEvent.FAILED, HistoryEvent.VANISHED);
-        if (own.isPresent() && !own.get().is(HistoryEvent.STARTED)) {
-            return own.map(ClockAdjustedEvent::time);
+        if (lifecycleEvent.isPresent() && !lifecycleEvent.get().is(HistoryEvent.STARTED)) {
+            return lifecycleEvent.map(ClockAdjustedEvent::time);
         }
-        Optional<Instant> lastSign = lastWell(id, sample -> true).filter(mayRunAfter::isAfter);
-        return silent(id)
-                .filter(time -> own.isEmpty() || time.isAfter(own.get().time()))
-                .filter(time ->
-                        lastSign.isEmpty() || time.isBefore(lastSign.get().plus(SIGN_OF_LIFE)))
-                .or(() -> lastSign);
+        Optional<Instant> lastSampleTime = lastHealthy(id, sample -> true).filter(mayRunAfter::isAfter);
+        return unreachableSince(id)
+                .filter(time -> lifecycleEvent.isEmpty()
+                        || time.isAfter(lifecycleEvent.get().time()))
+                .filter(time -> lastSampleTime.isEmpty()
+                        || time.isBefore(lastSampleTime.get().plus(MAX_SAMPLE_INTERVAL)))
+                .or(() -> lastSampleTime);
     }
 
     /**
      * Each new leader finds anew that a member is silent, which continues the silence. A leader that does not has heard
      * the member, even if nobody wrote down that it came back.
      */
-    private Optional<Instant> silent(String id) {
-        List<Instant> silences = events.stream()
-                .filter(told -> told.is(HistoryEvent.MEMBER_SILENT) && told.isAbout(id))
+    private Optional<Instant> unreachableSince(String id) {
+        List<Instant> unreachableTimes = events.stream()
+                .filter(clockAdjustedEvent ->
+                        clockAdjustedEvent.is(HistoryEvent.MEMBER_SILENT) && clockAdjustedEvent.isAbout(id))
                 .map(ClockAdjustedEvent::time)
                 .toList();
-        Predicate<Instant> unmissed = won -> won.plus(NOTICED).isBefore(now)
-                && silences.stream()
-                        .allMatch(time -> Duration.between(won, time).abs().compareTo(NOTICED) > 0);
-        Instant heard = last(told -> (told.is(HistoryEvent.MEMBER_BACK) && told.isAbout(id))
-                        || (told.is(HistoryEvent.LEADER_WON) && unmissed.test(told.time())))
+        Predicate<Instant> reachedByNewLeader = won -> won.plus(DETECTION_TIME).isBefore(now)
+                && unreachableTimes.stream()
+                        .allMatch(time -> Duration.between(won, time).abs().compareTo(DETECTION_TIME) > 0);
+        Instant lastContact = last(clockAdjustedEvent ->
+                        (clockAdjustedEvent.is(HistoryEvent.MEMBER_BACK) && clockAdjustedEvent.isAbout(id))
+                                || (clockAdjustedEvent.is(HistoryEvent.LEADER_WON)
+                                        && reachedByNewLeader.test(clockAdjustedEvent.time())))
                 .map(ClockAdjustedEvent::time)
                 .orElse(Instant.MIN);
-        return silences.stream().filter(time -> !time.isBefore(heard)).findFirst();
+        return unreachableTimes.stream()
+                .filter(time -> !time.isBefore(lastContact))
+                .findFirst();
     }
 
     /** A leader that dies writes nothing down, but the samples of the others show that they know none. */
-    private Optional<Instant> leaderless() {
+    private Optional<Instant> leaderlessSince() {
         Optional<Instant> known = status.nodes().stream()
-                .flatMap(node -> lastWell(node.id(), sample -> sample.get(HistoryMetric.ROLE) != 0).stream())
+                .flatMap(node -> lastHealthy(node.id(), sample -> sample.get(HistoryMetric.ROLE) != 0).stream())
                 .max(Comparator.naturalOrder());
-        Optional<Instant> lost = last(told -> told.is(HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST))
-                .filter(told -> told.is(HistoryEvent.LEADER_LOST))
+        Optional<Instant> lost = last(clockAdjustedEvent ->
+                        clockAdjustedEvent.is(HistoryEvent.LEADER_WON, HistoryEvent.LEADER_LOST))
+                .filter(clockAdjustedEvent -> clockAdjustedEvent.is(HistoryEvent.LEADER_LOST))
                 .map(ClockAdjustedEvent::time);
         return Stream.concat(known.stream(), lost.stream()).max(Comparator.naturalOrder());
     }
 
     /** The first such event since there was room, so that a restart does not make an old shortage a new one. */
-    private Optional<Instant> roomLow(String id) {
+    private Optional<Instant> lowDiskSince(String id) {
         long reserve = status.node(id).map(NodeStatus::diskReserveBytes).orElse(0L);
-        Optional<Instant> hadRoom = Stream.concat(
-                        lastWell(id, sample -> sample.get(HistoryMetric.FREE_BYTES) >= reserve).stream(),
+        Optional<Instant> lastHadSpace = Stream.concat(
+                        lastHealthy(id, sample -> sample.get(HistoryMetric.FREE_BYTES) >= reserve).stream(),
                         last(id, HistoryEvent.ROOM_BACK).map(ClockAdjustedEvent::time).stream())
                 .max(Comparator.naturalOrder());
-        return first(id, hadRoom.orElse(Instant.MIN), HistoryEvent.ROOM_LOW).or(() -> hadRoom);
+        return first(id, lastHadSpace.orElse(Instant.MIN), HistoryEvent.ROOM_LOW)
+                .or(() -> lastHadSpace);
     }
 
-    private static boolean hasRoom(HistorySample sample) {
+    private static boolean hasDiskSpace(HistorySample sample) {
         long size = sample.get(HistoryMetric.DISK_BYTES);
         return Math.round(100.0 * (size - sample.get(HistoryMetric.FREE_BYTES)) / size)
                 < NodeStatus.DISK_WARNING_PERCENT;
     }
 
     /** A member knows what it has not applied. Only its leader knows what it has not even received. */
-    private Optional<Instant> lagging(String id) {
+    private Optional<Instant> laggingSince(String id) {
         return Stream.of(id, status.leader())
                 .flatMap(node ->
-                        lastWell(node, sample -> sample.get(HistoryMetric.LAG) <= NodeStatus.LAG_WARNING).stream())
+                        lastHealthy(node, sample -> sample.get(HistoryMetric.LAG) <= NodeStatus.LAG_WARNING).stream())
                 .min(Comparator.naturalOrder())
                 .filter(time -> time.isBefore(now));
     }
 
     /** The end of the node's last minute, or else hour, in which it was well. */
-    private Optional<Instant> lastWell(String id, Predicate<HistorySample> well) {
-        return lastWell(minutes, HistoryResolution.MINUTE, id, well)
-                .or(() -> lastWell(hours, HistoryResolution.HOUR, id, well));
+    private Optional<Instant> lastHealthy(String id, Predicate<HistorySample> healthy) {
+        return lastHealthy(minutes, HistoryResolution.MINUTE, id, healthy)
+                .or(() -> lastHealthy(hours, HistoryResolution.HOUR, id, healthy));
     }
 
-    private Optional<Instant> lastWell(
-            List<NodeHistory> pasts, HistoryResolution step, String id, Predicate<HistorySample> well) {
-        return pasts.stream()
+    private Optional<Instant> lastHealthy(
+            List<NodeHistory> histories,
+            HistoryResolution historyResolution,
+            String id,
+            Predicate<HistorySample> healthy) {
+        return histories.stream()
                 .filter(node -> node.id().equals(id))
                 .flatMap(node -> node.samples().stream())
-                .filter(well)
+                .filter(healthy)
                 .reduce((earlier, later) -> later)
-                .map(sample -> sample.time().plus(step.length()).minus(clockAhead(id)));
+                .map(sample -> sample.time().plus(historyResolution.length()).minus(clockAhead(id)));
     }
 
-    private Stream<NodeHistory> pasts(String id) {
+    private Stream<NodeHistory> histories(String id) {
         return Stream.concat(minutes.stream(), hours.stream())
                 .filter(node -> node.id().equals(id) && node.missing().isEmpty());
     }
 
-    private Optional<Instant> inThisRun(String id, String... codes) {
+    private Optional<Instant> firstSinceStart(String id, String... codes) {
         return first(
                 id, last(id, HistoryEvent.STARTED).map(ClockAdjustedEvent::time).orElse(Instant.MIN), codes);
     }
 
     private Optional<Instant> first(String id, Instant from, String... codes) {
         return events.stream()
-                .filter(told -> told.node().equals(id) && told.is(codes))
+                .filter(clockAdjustedEvent -> clockAdjustedEvent.node().equals(id) && clockAdjustedEvent.is(codes))
                 .map(ClockAdjustedEvent::time)
                 .filter(time -> !time.isBefore(from))
                 .findFirst();
     }
 
     private Optional<ClockAdjustedEvent> last(String id, String... codes) {
-        return last(told -> told.node().equals(id) && told.is(codes));
+        return last(clockAdjustedEvent -> clockAdjustedEvent.node().equals(id) && clockAdjustedEvent.is(codes));
     }
 
-    private Optional<ClockAdjustedEvent> last(Predicate<ClockAdjustedEvent> wanted) {
-        return events.stream().filter(wanted).reduce((earlier, later) -> later);
+    private Optional<ClockAdjustedEvent> last(Predicate<ClockAdjustedEvent> filter) {
+        return events.stream().filter(filter).reduce((earlier, later) -> later);
     }
 }

@@ -21,15 +21,15 @@ public final class KeyPager {
     private static final int KEYS_PER_PAGE = 1000;
     private static final int FIRST_PAGE_WITH_VALUES = 50;
     /** What a page with values should weigh, whatever the values' size. */
-    private static final long PAGE_BYTES_AIM = 4L * 1024 * 1024;
+    private static final long TARGET_PAGE_BYTES = 4L * 1024 * 1024;
 
     private final AgentClient client;
     private final long limit;
     private final Deque<JsonNode> page = new ArrayDeque<>();
     private KeyQuery query;
-    private FutureTask<KeysResponse> ahead;
-    private boolean last;
-    private long given;
+    private FutureTask<KeysResponse> prefetch;
+    private boolean lastPage;
+    private long returned;
 
     /** @param limit at most so many keys; 0 for all */
     public KeyPager(AgentClient client, KeyQuery query, long limit) {
@@ -38,31 +38,31 @@ public final class KeyPager {
         this.query = query;
     }
 
-    public static int firstPage(boolean values) {
+    public static int firstPageSize(boolean values) {
         return values ? FIRST_PAGE_WITH_VALUES : KEYS_PER_PAGE;
     }
 
     /** The next key, as {@code GET /keys} shows it; empty at the end. */
     public Optional<JsonNode> next() {
-        if (limit > 0 && given == limit) {
+        if (limit > 0 && returned == limit) {
             return Optional.empty();
         }
-        while (page.isEmpty() && !last) {
+        while (page.isEmpty() && !lastPage) {
             load();
         }
-        given++;
+        returned++;
         return Optional.ofNullable(page.poll());
     }
 
     private void load() {
-        KeysResponse answer = ahead == null ? client.keys(query) : await(ahead);
-        ahead = null;
-        page.addAll(answer.keys());
-        last = !answer.hasMore() || answer.nextCursor() == null;
-        if (!last) {
-            query = query.after(answer.nextCursor(), nextPage(answer));
-            if (limit == 0 || given + page.size() < limit) {
-                ahead = fetch(query);
+        KeysResponse response = prefetch == null ? client.keys(query) : await(prefetch);
+        prefetch = null;
+        page.addAll(response.keys());
+        lastPage = !response.hasMore() || response.nextCursor() == null;
+        if (!lastPage) {
+            query = query.after(response.nextCursor(), nextPageSize(response));
+            if (limit == 0 || returned + page.size() < limit) {
+                prefetch = fetch(query);
             }
         }
     }
@@ -80,21 +80,21 @@ public final class KeyPager {
             Thread.currentThread().interrupt();
             throw new CtlException(ExitCode.INTERRUPTED, "interrupted while waiting for a page of keys", null, e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CtlException refused) {
-                throw refused;
+            if (e.getCause() instanceof CtlException failure) {
+                throw failure;
             }
             throw new IllegalStateException("a page of keys could not be fetched", e.getCause());
         }
     }
 
-    private int nextPage(KeysResponse answer) {
-        if (!query.values() || answer.keys().isEmpty()) {
+    private int nextPageSize(KeysResponse response) {
+        if (!query.values() || response.keys().isEmpty()) {
             return query.limit();
         }
-        long bytes = answer.keys().stream()
+        long bytes = response.keys().stream()
                 .mapToLong(node -> node.path("value").asText("").length() + 64L)
                 .sum();
-        long perKey = Math.max(1, bytes / answer.keys().size());
-        return (int) Math.max(1, Math.min(KEYS_PER_PAGE, PAGE_BYTES_AIM / perKey));
+        long perKey = Math.max(1, bytes / response.keys().size());
+        return (int) Math.max(1, Math.min(KEYS_PER_PAGE, TARGET_PAGE_BYTES / perKey));
     }
 }

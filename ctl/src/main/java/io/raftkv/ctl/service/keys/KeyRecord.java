@@ -22,7 +22,7 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
     public static final String SESSION = "session";
     private static final String EXPIRES_IN = "expires_in_ms";
     /** A follower's service clock lags, so it may show some seconds more than any ttl can have. */
-    private static final long LEFT_MILLIS_MAX =
+    private static final long REMAINING_MILLIS_MAX =
             ExpiryPolicy.Ttl.MAX.plusMinutes(1).toMillis();
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
@@ -52,26 +52,26 @@ public record KeyRecord(byte[] key, byte[] value, long revision, KeyTtl life) {
     }
 
     private static KeyTtl life(JsonNode node) {
-        List<KeyTtl> lives = new ArrayList<>();
+        List<KeyTtl> ttls = new ArrayList<>();
         for (String field : List.of(TTL, EXPIRES_IN)) {
             if (node.hasNonNull(field)) {
-                JsonNode left = node.get(field);
-                lives.add(timed(field, left.isTextual() ? left.textValue() : left.toString()));
+                JsonNode remaining = node.get(field);
+                ttls.add(timed(field, remaining.isTextual() ? remaining.textValue() : remaining.toString()));
             }
         }
         // Consul's sessions have the same field, but no numbers.
         String session = node.path(SESSION).asText("");
         if (NUMBER.matcher(session).matches()) {
-            lives.add(new KeyTtl.OfSession(session));
+            ttls.add(new KeyTtl.OfSession(session));
         }
-        Check.argument(lives.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
-        return lives.isEmpty() ? KeyTtl.PERMANENT : lives.get(0);
+        Check.argument(ttls.size() < 2, "a key can have only one of %s, %s and %s", TTL, EXPIRES_IN, SESSION);
+        return ttls.isEmpty() ? KeyTtl.PERMANENT : ttls.get(0);
     }
 
     private static KeyTtl timed(String field, String millis) {
         double number = DECIMAL.matcher(millis).matches() ? Double.parseDouble(millis) : -1;
         Check.argument(
-                number >= 0 && number == Math.rint(number) && (long) number <= LEFT_MILLIS_MAX,
+                number >= 0 && number == Math.rint(number) && (long) number <= REMAINING_MILLIS_MAX,
                 "%s is %s, but must be a whole number of milliseconds, at most 366 days; omit it for a"
                         + " key that does not expire",
                 field,

@@ -30,14 +30,14 @@ public final class TtlSupportCheck {
         this.output = output;
         this.key = key;
         this.isFirstUse =
-                key.isPresent() && !LegacyHealthParser.hasUsedTimes(client.get().version());
+                key.isPresent() && !LegacyHealthParser.hasUsedTtl(client.get().version());
     }
 
     /**
      * @param text {@code null} if the option was not given
      * @throws CtlException unless an agent would accept it as the ttl of a key
      */
-    public static KeyTtl option(String name, String text) {
+    public static KeyTtl parseTtlOption(String name, String text) {
         if (text == null) {
             return KeyTtl.PERMANENT;
         }
@@ -50,7 +50,7 @@ public final class TtlSupportCheck {
         if (ttl.compareTo(SessionApi.TTL_MIN) < 0 || ttl.compareTo(ExpiryPolicy.Ttl.MAX) > 0) {
             throw new CtlException(
                     ExitCode.USAGE,
-                    name + " must be from 1s to " + HumanDuration.of(ExpiryPolicy.Ttl.MAX) + ": " + text);
+                    name + " must be from 1s to " + HumanDuration.format(ExpiryPolicy.Ttl.MAX) + ": " + text);
         }
         return new KeyTtl.Timed(ttl.toMillis());
     }
@@ -68,7 +68,7 @@ public final class TtlSupportCheck {
      *
      * @throws AgentException with {@code NOT_SUPPORTED} if a member is too old
      */
-    public void begin() {
+    public void requireSupport() {
         if (!isFirstUse) {
             return;
         }
@@ -87,6 +87,6 @@ public final class TtlSupportCheck {
                 throw e;
             }
         }
-        output.say("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
+        output.info("first use of a TTL in this cluster: a downgrade to version 1.1 is no longer possible");
     }
 }

@@ -11,25 +11,25 @@ public final class ArchivePermissions {
                     + " repository created with raftkvctl repo init --encrypt";
 
     private static final int OTHERS_READ = 0044;
-    private static final int OTHERS_ENTER = 0011;
+    private static final int OTHERS_EXECUTE = 0011;
 
     private ArchivePermissions() {}
 
-    public static boolean is(Path archive, Path directory) throws IOException {
-        return is(mode(archive), mode(directory));
+    public static boolean isReadableByOthers(Path archive, Path directory) throws IOException {
+        return isReadableByOthers(mode(archive), mode(directory));
     }
 
     /** By the modes of POSIX. */
-    public static boolean is(int mode, int directoryMode) {
-        return (mode & OTHERS_READ) != 0 && (directoryMode & OTHERS_ENTER) != 0;
+    public static boolean isReadableByOthers(int mode, int directoryMode) {
+        return (mode & OTHERS_READ) != 0 && (directoryMode & OTHERS_EXECUTE) != 0;
     }
 
     private static int mode(Path path) throws IOException {
         return (Integer) Files.getAttribute(path, "unix:mode");
     }
 
-    public static String warning(String where) {
-        return where + " can be read by other users, because its file system does not preserve file permissions; "
+    public static String warning(String location) {
+        return location + " can be read by other users, because its file system does not preserve file permissions; "
                 + REMEDY;
     }
 }

@@ -30,7 +30,7 @@ public record BackupChain(List<CatalogEntry> archives) {
     }
 
     /** The first instant whose time is known: old entries of a catalogue lack that of the snapshot. */
-    RecoveryPoint firstTime() {
+    RecoveryPoint firstTimestampedPoint() {
         return first().snapshotStampMillis() != null
                 ? firstPoint()
                 : new RecoveryPoint(first().id(), first().last().index(), first().lastStampMillis());
@@ -48,18 +48,18 @@ public record BackupChain(List<CatalogEntry> archives) {
         }
         if (target instanceof RestoreTarget.AtTime at) {
             long wanted = at.wanted().toEpochMilli();
-            return firstTime().stampMillis() <= wanted && wanted <= end().lastStampMillis();
+            return firstTimestampedPoint().stampMillis() <= wanted && wanted <= end().lastStampMillis();
         }
         return true;
     }
 
     /** Whether its end is asked for, and the catalogue knows the state there. */
-    public boolean isWholly(RestoreTarget target) {
+    public boolean hasKnownEndState(RestoreTarget target) {
         long last = end().last().index();
         boolean atEnd = target instanceof RestoreTarget.AtIndex at
                 ? at.wanted() == last
                 : target instanceof RestoreTarget.Latest;
-        return atEnd && end().knownAt() == last && archives.stream().noneMatch(CatalogEntry::isPlainTar);
+        return atEnd && end().effectiveStateIndex() == last && archives.stream().noneMatch(CatalogEntry::isPlainTar);
     }
 
     /** Whether entries of the same time as the target may have come after the end. */
@@ -68,16 +68,16 @@ public record BackupChain(List<CatalogEntry> archives) {
     }
 
     /** The first of its archives that was never read back successfully; a restore may still find it intact. */
-    Optional<CatalogEntry> unverified() {
+    Optional<CatalogEntry> firstUnverified() {
         return archives.stream().filter(entry -> !entry.isVerified()).findFirst();
     }
 
     /** A problem that the last check of one of its archives found, though a restore may still be possible; in words. */
-    public Optional<String> doubt() {
-        return archives.stream().flatMap(entry -> entry.doubt().stream()).findFirst();
+    public Optional<String> verificationWarning() {
+        return archives.stream().flatMap(entry -> entry.checkFailure().stream()).findFirst();
     }
 
-    boolean has(String id) {
+    boolean contains(String id) {
         return archives.stream().anyMatch(entry -> entry.id().equals(id));
     }
 

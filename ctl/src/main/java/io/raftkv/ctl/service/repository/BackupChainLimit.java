@@ -20,7 +20,7 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
     /** Hourly backups of a week fit in. */
     public static final int LENGTH_MAX = 200;
 
-    public static final Duration FULL_EVERY = Duration.ofDays(7);
+    public static final Duration DEFAULT_FULL_INTERVAL = Duration.ofDays(7);
 
     /** Timers are not exact: what is due within this time counts as due now. */
     private static final Duration JITTER = Duration.ofMinutes(10);
@@ -37,38 +37,38 @@ public record BackupChainLimit(Duration fullEvery, Optional<LocalTime> fullAt, Z
     }
 
     public static BackupChainLimit fullAt(LocalTime time, ZoneId zone) {
-        return new BackupChainLimit(FULL_EVERY, Optional.of(time), zone);
+        return new BackupChainLimit(DEFAULT_FULL_INTERVAL, Optional.of(time), zone);
     }
 
     /** The last time that it was that time of the day. */
-    private static Instant last(LocalTime time, ZoneId zone, Instant now) {
+    private static Instant lastOccurrence(LocalTime time, ZoneId zone, Instant now) {
         LocalDate today = now.atZone(zone).toLocalDate();
         Instant due = today.atTime(time).atZone(zone).toInstant();
         return due.isAfter(now) ? today.minusDays(1).atTime(time).atZone(zone).toInstant() : due;
     }
 
     /** Why another backup must not continue it, in words. */
-    Optional<String> reachedBy(BackupChain chain, Instant now) {
+    Optional<String> fullBackupReason(BackupChain chain, Instant now) {
         if (chain.archives().size() >= LENGTH_MAX) {
             return Optional.of("the chain up to " + chain.end().id() + " has "
                     + chain.archives().size() + " backups, and a chain can have at most " + LENGTH_MAX);
         }
-        Instant made = Instant.ofEpochMilli(chain.first().createdMillis());
-        if (now.plus(JITTER).isBefore(made)) {
+        Instant created = Instant.ofEpochMilli(chain.first().createdMillis());
+        if (now.plus(JITTER).isBefore(created)) {
             return Optional.of(
                     "the last full backup, " + chain.first().id() + ", is dated in the future, so its age is unknown");
         }
         if (fullAt.isPresent()) {
-            return made.isBefore(last(fullAt.get(), zone, now).minus(JITTER))
+            return created.isBefore(lastOccurrence(fullAt.get(), zone, now).minus(JITTER))
                     ? Optional.of("a full backup is due each day at " + fullAt.get() + ", and the last one was "
                             + chain.first().id())
                     : Optional.empty();
         }
         Duration tenth = fullEvery.dividedBy(10);
-        Instant due = made.plus(fullEvery).minus(tenth.compareTo(JITTER) < 0 ? tenth : JITTER);
+        Instant due = created.plus(fullEvery).minus(tenth.compareTo(JITTER) < 0 ? tenth : JITTER);
         return now.isBefore(due)
                 ? Optional.empty()
-                : Optional.of("a full backup is due every " + HumanDuration.of(fullEvery) + ", and the last one was "
-                        + chain.first().id());
+                : Optional.of("a full backup is due every " + HumanDuration.format(fullEvery)
+                        + ", and the last one was " + chain.first().id());
     }
 }

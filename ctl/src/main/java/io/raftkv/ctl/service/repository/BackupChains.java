@@ -20,18 +20,18 @@ import java.util.function.ToLongFunction;
  */
 public final class BackupChains {
     /** The least to do first: a late beginning, then few archives; the newest of equal ones. */
-    private static final Comparator<BackupChain> LEAST = Comparator.comparingLong(
+    private static final Comparator<BackupChain> CHEAPEST_FIRST = Comparator.comparingLong(
                     (BackupChain chain) -> -chain.first().snapshot().index())
             .thenComparingInt(chain -> chain.archives().size())
             .thenComparing(chain -> chain.end().backupId(), Comparator.reverseOrder());
 
     /** If two are equally good, the one whose own test restore did not fail. */
-    private static final Comparator<BackupChain> SOUND_FIRST =
+    private static final Comparator<BackupChain> FAILED_DRILLS_LAST =
             Comparator.comparing(chain -> chain.end().failedToRestore());
 
     private final Map<String, CatalogEntry> byId = new HashMap<>();
-    private final Map<String, BackupChain> whole = new HashMap<>();
-    private final Map<String, String> broken = new HashMap<>();
+    private final Map<String, BackupChain> intactChains = new HashMap<>();
+    private final Map<String, String> problemsById = new HashMap<>();
 
     private BackupChains(Collection<CatalogEntry> entries) {
         entries.forEach(entry -> byId.put(entry.id(), entry));
@@ -52,34 +52,34 @@ public final class BackupChains {
 
     /** From the end of a backup back to the one that stands alone; an archive that is known to be damaged ends it. */
     private void resolve(String id) {
-        List<CatalogEntry> open = new ArrayList<>();
+        List<CatalogEntry> unresolved = new ArrayList<>();
         String at = id;
-        while (!whole.containsKey(at) && !broken.containsKey(at)) {
+        while (!intactChains.containsKey(at) && !problemsById.containsKey(at)) {
             CatalogEntry entry = byId.get(at);
-            open.add(entry);
-            Optional<String> flaw = flaw(entry, open);
-            if (flaw.isPresent()) {
-                broken.put(at, flaw.get());
-            } else if (entry.continues().isEmpty()) {
-                whole.put(at, new BackupChain(List.of(entry)));
+            unresolved.add(entry);
+            Optional<String> problem = problem(entry, unresolved);
+            if (problem.isPresent()) {
+                problemsById.put(at, problem.get());
+            } else if (entry.parentId().isEmpty()) {
+                intactChains.put(at, new BackupChain(List.of(entry)));
             } else {
                 at = entry.parent();
             }
         }
-        for (int i = open.size() - 1; i >= 0; i--) {
-            CatalogEntry entry = open.get(i);
-            if (entry.continues().isPresent() && !broken.containsKey(entry.id())) {
-                follow(entry);
+        for (int i = unresolved.size() - 1; i >= 0; i--) {
+            CatalogEntry entry = unresolved.get(i);
+            if (entry.parentId().isPresent() && !problemsById.containsKey(entry.id())) {
+                extendParentChain(entry);
             }
         }
     }
 
-    private Optional<String> flaw(CatalogEntry entry, List<CatalogEntry> open) {
+    private Optional<String> problem(CatalogEntry entry, List<CatalogEntry> unresolved) {
         if (entry.verification() != null && entry.verification().isDamage()) {
             return Optional.of(
                     entry.id() + " is corrupt: " + entry.verification().problem());
         }
-        if (entry.continues().isEmpty()) {
+        if (entry.parentId().isEmpty()) {
             return Optional.empty();
         }
         CatalogEntry parent = byId.get(entry.parent());
@@ -89,36 +89,36 @@ public final class BackupChains {
         boolean follows = parent.clusterId().equals(entry.clusterId())
                 && parent.epoch() == entry.epoch()
                 && parent.last().equals(entry.snapshot())
-                && !open.contains(parent);
+                && !unresolved.contains(parent);
         return follows
                 ? Optional.empty()
                 : Optional.of(entry.id() + " is not contiguous with its parent " + parent.id());
     }
 
-    private void follow(CatalogEntry entry) {
-        BackupChain before = whole.get(entry.parent());
+    private void extendParentChain(CatalogEntry entry) {
+        BackupChain before = intactChains.get(entry.parent());
         if (before == null) {
-            broken.put(entry.id(), broken.get(entry.parent()));
+            problemsById.put(entry.id(), problemsById.get(entry.parent()));
             return;
         }
         List<CatalogEntry> archives = new ArrayList<>(before.archives());
         archives.add(entry);
-        whole.put(entry.id(), new BackupChain(archives));
+        intactChains.put(entry.id(), new BackupChain(archives));
     }
 
     /** Everything that a restore of this backup needs; empty if any part is missing or damaged. */
     public Optional<BackupChain> chain(String id) {
-        return Optional.ofNullable(whole.get(id));
+        return Optional.ofNullable(intactChains.get(id));
     }
 
     /** Why {@link #chain} is empty, in words. */
-    public Optional<String> flaw(String id) {
-        return Optional.ofNullable(broken.get(id));
+    public Optional<String> problem(String id) {
+        return Optional.ofNullable(problemsById.get(id));
     }
 
     /** The backup that can be restored and reaches furthest, in the newest history. */
     public Optional<BackupChain> newest() {
-        return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogEntry.PROGRESS));
+        return newestHistory().stream().max(Comparator.comparing(BackupChain::end, CatalogEntry.BY_LOG_POSITION));
     }
 
     /**
@@ -127,14 +127,15 @@ public final class BackupChains {
      * the chain before it stops anything. If all backups of that history failed, it is the newest: an older history
      * would lose everything since.
      */
-    public Optional<BackupChain> newestSound() {
+    public Optional<BackupChain> newestUsable() {
         return newestHistory().stream()
-                .min(SOUND_FIRST.thenComparing(Comparator.comparing(BackupChain::end, CatalogEntry.PROGRESS)
-                        .reversed()));
+                .min(FAILED_DRILLS_LAST.thenComparing(
+                        Comparator.comparing(BackupChain::end, CatalogEntry.BY_LOG_POSITION)
+                                .reversed()));
     }
 
     private List<BackupChain> newestHistory() {
-        return newestHistoryFirst(new ArrayList<>(whole.values())).stream()
+        return newestHistoryFirst(new ArrayList<>(intactChains.values())).stream()
                 .findFirst()
                 .orElse(List.of());
     }
@@ -142,11 +143,11 @@ public final class BackupChains {
     /**
      * In the newest history that holds the target.
      *
-     * @param where for an error: the repository
+     * @param location for an error: the repository
      * @throws PointNotCoveredException if none does
      */
-    public ChainSelection choose(RestoreTarget target, String where) {
-        return choose(new ArrayList<>(whole.values()), target, where);
+    public ChainSelection choose(RestoreTarget target, String location) {
+        return choose(new ArrayList<>(intactChains.values()), target, location);
     }
 
     /**
@@ -154,22 +155,22 @@ public final class BackupChains {
      *
      * @throws PointNotCoveredException if none of them holds the target
      */
-    public ChainSelection chooseWith(String id, RestoreTarget target, String where) {
-        BackupChain own = whole.get(id);
-        List<BackupChain> related = whole.values().stream()
-                .filter(chain ->
-                        chain.has(id) || own != null && own.has(chain.end().id()))
+    public ChainSelection chooseWith(String id, RestoreTarget target, String location) {
+        BackupChain own = intactChains.get(id);
+        List<BackupChain> related = intactChains.values().stream()
+                .filter(chain -> chain.contains(id)
+                        || own != null && own.contains(chain.end().id()))
                 .toList();
-        return choose(related, target, where);
+        return choose(related, target, location);
     }
 
-    private static ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String where) {
+    private static ChainSelection choose(List<BackupChain> chains, RestoreTarget target, String location) {
         List<BackupChain> best = new ArrayList<>();
         for (List<BackupChain> history : newestHistoryFirst(chains)) {
             best(history, target).ifPresent(best::add);
         }
         if (best.isEmpty()) {
-            throw notCovered(chains, target, where);
+            throw notCovered(chains, target, location);
         }
         boolean latest = target instanceof RestoreTarget.Latest;
         return new ChainSelection(best.get(0), latest ? List.of() : best.subList(1, best.size()));
@@ -180,14 +181,18 @@ public final class BackupChains {
         chains.forEach(chain -> histories
                 .computeIfAbsent(History.of(chain), unused -> new ArrayList<>())
                 .add(chain));
-        Map<History, CatalogEntry> made = new HashMap<>();
-        histories.forEach((history, own) -> made.put(
+        Map<History, CatalogEntry> newestEntries = new HashMap<>();
+        histories.forEach((history, own) -> newestEntries.put(
                 history,
-                own.stream().map(BackupChain::end).max(CatalogEntry.AGE).orElseThrow()));
+                own.stream()
+                        .map(BackupChain::end)
+                        .max(CatalogEntry.BY_CREATION_TIME)
+                        .orElseThrow()));
         return histories.entrySet().stream()
                 .sorted(Comparator.comparing(
-                                (Map.Entry<History, List<BackupChain>> each) -> ended(each.getKey(), made),
-                                CatalogEntry.AGE)
+                                (Map.Entry<History, List<BackupChain>> each) ->
+                                        effectiveEnd(each.getKey(), newestEntries),
+                                CatalogEntry.BY_CREATION_TIME)
                         .thenComparing(each -> each.getKey().epoch())
                         .reversed())
                 .map(Map.Entry::getValue)
@@ -195,28 +200,29 @@ public final class BackupChains {
     }
 
     /** A history is no newer than one that followed it in its cluster, even if a backup has a date in the future. */
-    private static CatalogEntry ended(History history, Map<History, CatalogEntry> made) {
-        return made.entrySet().stream()
+    private static CatalogEntry effectiveEnd(History history, Map<History, CatalogEntry> newestEntries) {
+        return newestEntries.entrySet().stream()
                 .filter(each -> each.getKey().clusterId().equals(history.clusterId())
                         && each.getKey().epoch() >= history.epoch())
                 .map(Map.Entry::getValue)
-                .min(CatalogEntry.AGE)
+                .min(CatalogEntry.BY_CREATION_TIME)
                 .orElseThrow();
     }
 
     private static Optional<BackupChain> best(List<BackupChain> history, RestoreTarget target) {
-        List<BackupChain> holding =
+        List<BackupChain> covering =
                 history.stream().filter(chain -> chain.covers(target)).toList();
-        Optional<BackupChain> beyond = holding.stream()
+        Optional<BackupChain> beyond = covering.stream()
                 .filter(chain -> !(target instanceof RestoreTarget.Latest) && !chain.endsAt(target))
-                .min(SOUND_FIRST.thenComparing(LEAST));
+                .min(FAILED_DRILLS_LAST.thenComparing(CHEAPEST_FIRST));
         Comparator<BackupChain> furthest =
                 Comparator.comparingLong(chain -> -chain.end().last().index());
-        return beyond.or(
-                () -> holding.stream().min(furthest.thenComparing(SOUND_FIRST).thenComparing(LEAST)));
+        return beyond.or(() ->
+                covering.stream().min(furthest.thenComparing(FAILED_DRILLS_LAST).thenComparing(CHEAPEST_FIRST)));
     }
 
-    private static PointNotCoveredException notCovered(List<BackupChain> chains, RestoreTarget target, String where) {
+    private static PointNotCoveredException notCovered(
+            List<BackupChain> chains, RestoreTarget target, String location) {
         Optional<RecoveryPoint> before = Optional.empty();
         Optional<RecoveryPoint> after = Optional.empty();
         if (target instanceof RestoreTarget.AtIndex at) {
@@ -228,9 +234,9 @@ public final class BackupChains {
         } else if (target instanceof RestoreTarget.AtTime at) {
             long wanted = at.wanted().toEpochMilli();
             before = last(chains, wanted, RecoveryPoint::stampMillis);
-            after = first(chains, BackupChain::firstTime, wanted, RecoveryPoint::stampMillis);
+            after = first(chains, BackupChain::firstTimestampedPoint, wanted, RecoveryPoint::stampMillis);
         }
-        return new PointNotCoveredException(target, where, before, after);
+        return new PointNotCoveredException(target, location, before, after);
     }
 
     private static Optional<RecoveryPoint> last(

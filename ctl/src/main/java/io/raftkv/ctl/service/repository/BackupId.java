@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public record BackupId(String value) implements Comparable<BackupId> {
     private static final Pattern VALUE = Pattern.compile("b-\\d{8}T\\d{6}Z(-[2-9]|-[1-9]\\d)?");
     private static final Pattern ARCHIVE = Pattern.compile("(" + VALUE.pattern() + ")\\.tar\\.gz(\\.enc)?");
-    private static final Pattern BEGINNING = Pattern.compile("b-\\d{1,8}(T(\\d{1,6}(Z(-\\d?)?)?)?)?");
+    private static final Pattern ID_PREFIX = Pattern.compile("b-\\d{1,8}(T(\\d{1,6}(Z(-\\d?)?)?)?)?");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("'b-'yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final int TIME_LENGTH = "b-20261122T020001Z".length();
@@ -29,13 +29,13 @@ public record BackupId(String value) implements Comparable<BackupId> {
     }
 
     /** When it was begun, by the clock of the machine that made it; whole seconds. */
-    public Instant begun() {
+    public Instant startedAt() {
         return Instant.from(TIME.parse(value.substring(0, TIME_LENGTH)));
     }
 
     /** @param number 1 for the first of a second */
-    static BackupId of(Instant begun, int number) {
-        return new BackupId(TIME.format(begun) + (number == 1 ? "" : "-" + number));
+    static BackupId of(Instant startedAt, int number) {
+        return new BackupId(TIME.format(startedAt) + (number == 1 ? "" : "-" + number));
     }
 
     public static boolean isId(String text) {
@@ -46,9 +46,10 @@ public record BackupId(String value) implements Comparable<BackupId> {
      * Whether a backup of a repository is meant: by its id, by the beginning of it, or by the name of its archive. A
      * file of that name goes first.
      */
-    public static boolean isMeantBy(String text) {
-        boolean partly = BEGINNING.matcher(text).matches() || ofArchive(text).isPresent();
-        return isId(text) || partly && !Files.exists(Path.of(text));
+    public static boolean isReference(String text) {
+        boolean partialMatch =
+                ID_PREFIX.matcher(text).matches() || ofArchive(text).isPresent();
+        return isId(text) || partialMatch && !Files.exists(Path.of(text));
     }
 
     /** The id in an archive's file name; empty for a name that the repository did not give. */

@@ -8,6 +8,6 @@ public enum BackupMetricKind {
     DRILL;
 
     static BackupMetricKind of(CatalogEntry entry) {
-        return entry.continues().isPresent() ? INCREMENTAL : FULL;
+        return entry.parentId().isPresent() ? INCREMENTAL : FULL;
     }
 }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 public final class BackupMetricsFile {
     private static final String PREFIX = "raftkv_backup_";
     private static final String FAILURES = PREFIX + "failures_total";
-    private static final String DRILLS = "_drill";
-    private static final long MILLIS = 1000;
+    private static final String DRILL_SUFFIX = "_drill";
+    private static final long MILLIS_PER_SECOND = 1000;
 
     private static final Map<String, String> HELP = new LinkedHashMap<>();
 
@@ -75,7 +75,8 @@ public final class BackupMetricsFile {
     /** How the runs of drills end, in a file of its own; when the last good one was stays with the backups. */
     public static BackupMetricsFile ofDrills(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
             throws IOException {
-        return new BackupMetricsFile(disk, directory, cluster, owner, label(disk, directory, cluster, owner), DRILLS);
+        return new BackupMetricsFile(
+                disk, directory, cluster, owner, label(disk, directory, cluster, owner), DRILL_SUFFIX);
     }
 
     /**
@@ -84,18 +85,18 @@ public final class BackupMetricsFile {
      */
     private static String label(Disk disk, Path directory, String cluster, RepositoryIdentity owner)
             throws IOException {
-        for (String suffix : List.of("", DRILLS)) {
-            if (disk.exists(file(directory, cluster, owner.longerName(), suffix))) {
-                return owner.longerName();
+        for (String suffix : List.of("", DRILL_SUFFIX)) {
+            if (disk.exists(file(directory, cluster, owner.uniqueName(), suffix))) {
+                return owner.uniqueName();
             }
         }
-        for (String suffix : List.of("", DRILLS)) {
+        for (String suffix : List.of("", DRILL_SUFFIX)) {
             Path plain = file(directory, cluster, owner.name(), suffix);
             Optional<RepositoryIdentity> other = disk.exists(plain)
-                    ? RepositoryIdentity.in(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name())
+                    ? RepositoryIdentity.parse(new String(TextFile.bytes(plain), StandardCharsets.UTF_8), owner.name())
                     : Optional.empty();
             if (other.isPresent() && !other.get().isSameAs(owner)) {
-                return owner.longerName();
+                return owner.uniqueName();
             }
         }
         return owner.name();
@@ -111,7 +112,7 @@ public final class BackupMetricsFile {
         for (Path file : disk.isDirectory(directory) ? disk.list(directory) : List.<Path>of()) {
             String name = file.getFileName().toString();
             Optional<RepositoryIdentity> other = name.startsWith(PREFIX) && name.endsWith(".prom")
-                    ? RepositoryIdentity.in(new String(TextFile.bytes(file), StandardCharsets.UTF_8), owner.name())
+                    ? RepositoryIdentity.parse(new String(TextFile.bytes(file), StandardCharsets.UTF_8), owner.name())
                     : Optional.empty();
             if (other.isPresent() && other.get().isSameAs(owner)) {
                 disk.delete(file);
@@ -121,15 +122,16 @@ public final class BackupMetricsFile {
         return removed;
     }
 
-    /** @param asked what the run was to make; it may have made a full backup where an incremental one could not be */
-    public void succeeded(BackupMetricKind asked, List<CatalogEntry> oldestFirst, long tookMillis) throws IOException {
+    /** @param requested what the run was to make; it may have made a full backup where an incremental one could not be */
+    public void recordBackup(BackupMetricKind requested, List<CatalogEntry> oldestFirst, long durationMillis)
+            throws IOException {
         Map<Series, String> values = withBackups(oldestFirst);
-        endedWell(values, asked, tookMillis);
+        recordSuccess(values, requested, durationMillis);
         write(values);
     }
 
     /** How the schedule's last run ended stays. No file is begun, because nobody would keep it fresh. */
-    public void madeByHand(List<CatalogEntry> oldestFirst) throws IOException {
+    public void recordManualBackup(List<CatalogEntry> oldestFirst) throws IOException {
         if (disk.exists(file)) {
             write(withBackups(oldestFirst));
         }
@@ -145,8 +147,8 @@ public final class BackupMetricsFile {
                 continue;
             }
             CatalogEntry newest = CatalogEntry.newest(entries).orElseThrow();
-            stamp(values, kind, "last_success_timestamp_seconds", OptionalLong.of(newest.createdMillis()));
-            stamp(
+            putTimestamp(values, kind, "last_success_timestamp_seconds", OptionalLong.of(newest.createdMillis()));
+            putTimestamp(
                     values,
                     kind,
                     "last_verified_timestamp_seconds",
@@ -156,31 +158,31 @@ public final class BackupMetricsFile {
                             .max());
             values.put(new Series(PREFIX + "size_bytes", kind), String.valueOf(newest.sizeBytes()));
         }
-        drills(values, oldestFirst);
+        putDrillTimestamps(values, oldestFirst);
         return values;
     }
 
     /** After a good drill; the rest stays as it is. */
-    public void drilled(List<CatalogEntry> entries) throws IOException {
+    public void recordDrill(List<CatalogEntry> entries) throws IOException {
         Map<Series, String> values = read();
-        drills(values, entries);
+        putDrillTimestamps(values, entries);
         write(values);
     }
 
     /** For runs that make no backup. */
-    public void endedWell(BackupMetricKind asked, long tookMillis) throws IOException {
+    public void recordSuccess(BackupMetricKind requested, long durationMillis) throws IOException {
         Map<Series, String> values = read();
-        endedWell(values, asked, tookMillis);
+        recordSuccess(values, requested, durationMillis);
         write(values);
     }
 
-    private static void endedWell(Map<Series, String> values, BackupMetricKind asked, long tookMillis) {
-        values.put(new Series(PREFIX + "duration_seconds", asked), seconds(tookMillis));
-        values.put(new Series(PREFIX + "last_exit_code", asked), "0");
-        values.putIfAbsent(new Series(FAILURES, asked), "0");
+    private static void recordSuccess(Map<Series, String> values, BackupMetricKind requested, long durationMillis) {
+        values.put(new Series(PREFIX + "duration_seconds", requested), seconds(durationMillis));
+        values.put(new Series(PREFIX + "last_exit_code", requested), "0");
+        values.putIfAbsent(new Series(FAILURES, requested), "0");
     }
 
-    private static void drills(Map<Series, String> values, List<CatalogEntry> entries) {
+    private static void putDrillTimestamps(Map<Series, String> values, List<CatalogEntry> entries) {
         for (BackupMetricKind kind : List.of(BackupMetricKind.FULL, BackupMetricKind.INCREMENTAL)) {
             OptionalLong last = entries.stream()
                     .filter(entry -> BackupMetricKind.of(entry) == kind
@@ -188,39 +190,40 @@ public final class BackupMetricsFile {
                             && entry.drill().good())
                     .mapToLong(entry -> entry.drill().atMillis())
                     .max();
-            stamp(values, kind, "last_drill_timestamp_seconds", last);
+            putTimestamp(values, kind, "last_drill_timestamp_seconds", last);
         }
     }
 
-    public void failed(BackupMetricKind asked, int exitCode) throws IOException {
+    public void recordFailure(BackupMetricKind requested, int exitCode) throws IOException {
         Map<Series, String> values = read();
-        if (asked == BackupMetricKind.COPY) {
+        if (requested == BackupMetricKind.COPY) {
             // The alarm for old backups sees only repositories that have a date: one that never got a copy is to ring,
             // too.
             values.putIfAbsent(new Series(PREFIX + "last_verified_timestamp_seconds", BackupMetricKind.FULL), "0");
         }
-        values.put(new Series(PREFIX + "last_exit_code", asked), String.valueOf(exitCode));
-        values.merge(new Series(FAILURES, asked), "1", (before, one) -> String.valueOf(Long.parseLong(before) + 1));
+        values.put(new Series(PREFIX + "last_exit_code", requested), String.valueOf(exitCode));
+        values.merge(new Series(FAILURES, requested), "1", (before, one) -> String.valueOf(Long.parseLong(before) + 1));
         write(values);
     }
 
-    private static void stamp(Map<Series, String> values, BackupMetricKind kind, String name, OptionalLong millis) {
+    private static void putTimestamp(
+            Map<Series, String> values, BackupMetricKind kind, String name, OptionalLong millis) {
         if (millis.isPresent()) {
             values.put(new Series(PREFIX + name, kind), seconds(millis.getAsLong()));
         }
     }
 
     private static String seconds(long millis) {
-        return millis / MILLIS + "." + String.format(Locale.ROOT, "%03d", millis % MILLIS);
+        return millis / MILLIS_PER_SECOND + "." + String.format(Locale.ROOT, "%03d", millis % MILLIS_PER_SECOND);
     }
 
-    private String labelled(Series series) {
+    private String linePrefix(Series series) {
         return series.name() + "{cluster=\"" + cluster + "\",repo=\"" + repository + "\",kind=\""
                 + series.kind().name().toLowerCase(Locale.ROOT) + "\"} ";
     }
 
     /** In the order of the file. */
-    private static List<Series> all() {
+    private static List<Series> allSeries() {
         return HELP.keySet().stream()
                 .flatMap(name -> Stream.of(BackupMetricKind.values()).map(kind -> new Series(name, kind)))
                 .toList();
@@ -233,8 +236,8 @@ public final class BackupMetricsFile {
             return values;
         }
         for (String line : Files.readAllLines(file)) {
-            for (Series series : all()) {
-                String start = labelled(series);
+            for (Series series : allSeries()) {
+                String start = linePrefix(series);
                 if (line.startsWith(start) && line.substring(start.length()).matches("\\d{1,15}(\\.\\d+)?")) {
                     values.put(series, line.substring(start.length()));
                 }
@@ -244,9 +247,9 @@ public final class BackupMetricsFile {
     }
 
     private void write(Map<Series, String> values) throws IOException {
-        StringBuilder text = new StringBuilder(owner.line());
+        StringBuilder text = new StringBuilder(owner.commentLine());
         String last = "";
-        for (Series series : all()) {
+        for (Series series : allSeries()) {
             if (!values.containsKey(series)) {
                 continue;
             }
@@ -256,14 +259,14 @@ public final class BackupMetricsFile {
                 text.append("\n# TYPE ").append(name).append(name.equals(FAILURES) ? " counter\n" : " gauge\n");
                 last = name;
             }
-            text.append(labelled(series)).append(values.get(series)).append('\n');
+            text.append(linePrefix(series)).append(values.get(series)).append('\n');
         }
         Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         try (DiskFile written = disk.create(temporary)) {
             Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
             written.write(ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8)), 0);
-            written.force();
+            written.sync();
         }
         disk.rename(temporary, file);
         disk.syncDirectory(file.toAbsolutePath().getParent());

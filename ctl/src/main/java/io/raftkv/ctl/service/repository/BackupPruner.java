@@ -39,28 +39,28 @@ public final class BackupPruner {
             if (each.kind() == RepositoryIssueKind.ENTRY_MISSING || each.kind() == RepositoryIssueKind.ENTRY_DAMAGED) {
                 throw new CtlException(
                         ExitCode.REFUSED,
-                        each.name() + ": " + each.kind().words() + ", so its dependencies are unknown",
+                        each.name() + ": " + each.kind().description() + ", so its dependencies are unknown",
                         "raftkvctl repo check --rebuild --repo " + repository.location());
             }
         }
-        Map<String, String> held = new HashMap<>();
-        for (IncomingBackupMarker mark : IncomingBackup.marks(repository, lock.now())) {
+        Map<String, String> pinned = new HashMap<>();
+        for (IncomingBackupMarker mark : IncomingBackup.listMarkers(repository, lock.now())) {
             if (mark.maker() != null && mark.maker().parent() != null) {
-                held.put(mark.maker().parent(), "needed by a backup in progress");
+                pinned.put(mark.maker().parent(), "needed by a backup in progress");
             }
         }
-        List<CatalogEntry> entries = repository.catalogue().entries();
+        List<CatalogEntry> entries = repository.catalog().entries();
         entries.stream()
                 .filter(entry -> !clusters.isEmpty() && !clusters.contains(entry.clusterId()))
-                .forEach(entry -> held.put(entry.id(), "belongs to another cluster"));
-        List<CatalogEntry> present = repository.present();
-        List<RetentionDecision> decisions = RetentionEvaluator.of(entries, present, policy, held);
+                .forEach(entry -> pinned.put(entry.id(), "belongs to another cluster"));
+        List<CatalogEntry> present = repository.availableEntries();
+        List<RetentionDecision> decisions = RetentionEvaluator.evaluate(entries, present, policy, pinned);
         Map<String, Instant> locked = repository.lockedUntil(decisions.stream()
                 .filter(decision -> !decision.kept())
                 .map(RetentionDecision::entry)
                 .toList());
-        locked.forEach((id, until) -> held.put(id, "locked until " + until));
-        return locked.isEmpty() ? decisions : RetentionEvaluator.of(entries, present, policy, held);
+        locked.forEach((id, until) -> pinned.put(id, "locked until " + until));
+        return locked.isEmpty() ? decisions : RetentionEvaluator.evaluate(entries, present, policy, pinned);
     }
 
     /**
@@ -69,25 +69,25 @@ public final class BackupPruner {
      *
      * @param deleted hears of each
      */
-    public void carryOut(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted) throws IOException {
-        for (CatalogEntry leaving : repository.catalogue().leaving()) {
-            delete(leaving, deleted);
+    public void execute(List<RetentionDecision> decisions, Consumer<CatalogEntry> deleted) throws IOException {
+        for (CatalogEntry partlyDeleted : repository.catalog().leaving()) {
+            delete(partlyDeleted, deleted);
         }
-        List<CatalogEntry> going = new ArrayList<>(decisions.stream()
+        List<CatalogEntry> toDelete = new ArrayList<>(decisions.stream()
                 .filter(decision -> !decision.kept())
                 .map(RetentionDecision::entry)
                 .toList());
-        while (!going.isEmpty()) {
+        while (!toDelete.isEmpty()) {
             Set<String> needed = new HashSet<>();
-            going.forEach(entry -> entry.continues().ifPresent(needed::add));
-            CatalogEntry next = going.stream()
+            toDelete.forEach(entry -> entry.parentId().ifPresent(needed::add));
+            CatalogEntry next = toDelete.stream()
                     .filter(entry -> !needed.contains(entry.id()))
                     .findFirst()
-                    .orElse(going.get(0));
+                    .orElse(toDelete.get(0));
             delete(next, deleted);
-            going.remove(next);
+            toDelete.remove(next);
         }
-        new RepositorySpaceReserve(repository.storage()).keep();
+        new RepositorySpaceReserve(repository.storage()).reserve();
     }
 
     private void delete(CatalogEntry entry, Consumer<CatalogEntry> deleted) throws IOException {
@@ -108,14 +108,14 @@ public final class BackupPruner {
 
         /**
          * @param present those of the entries whose archive is there
-         * @param held ids that stay whatever the policy says, with the reason
+         * @param pinned ids that stay whatever the policy says, with the reason
          * @return a decision for each entry, newest first
          */
-        static List<RetentionDecision> of(
+        static List<RetentionDecision> evaluate(
                 List<CatalogEntry> entries,
                 List<CatalogEntry> present,
                 BackupRetentionPolicy policy,
-                Map<String, String> held) {
+                Map<String, String> pinned) {
             Map<String, List<String>> reasons = new HashMap<>();
             Map<String, List<CatalogEntry>> clusters = new TreeMap<>();
             entries.forEach(entry -> reasons.put(entry.id(), new ArrayList<>()));
@@ -124,12 +124,12 @@ public final class BackupPruner {
                         .add(entry);
             }
             clusters.values().forEach(cluster -> {
-                cluster.sort(CatalogEntry.PROGRESS.reversed());
-                ofCluster(cluster, policy, reasons);
+                cluster.sort(CatalogEntry.BY_LOG_POSITION.reversed());
+                evaluateCluster(cluster, policy, reasons);
             });
-            held.forEach(
+            pinned.forEach(
                     (id, reason) -> reasons.getOrDefault(id, new ArrayList<>()).add(reason));
-            keepUnclear(entries, present, reasons);
+            keepUnavailable(entries, present, reasons);
             keepAncestors(entries, reasons);
             return newestFirst(entries).stream()
                     .map(entry -> decision(entry, reasons.get(entry.id())))
@@ -144,7 +144,7 @@ public final class BackupPruner {
                     .toList();
         }
 
-        private static void ofCluster(
+        private static void evaluateCluster(
                 List<CatalogEntry> newestFirst, BackupRetentionPolicy policy, Map<String, List<String>> reasons) {
             BackupChains chains = BackupChains.of(newestFirst);
             CatalogEntry verified = newestFirst.stream()
@@ -162,7 +162,7 @@ public final class BackupPruner {
                     boolean usable = isUsable(chains, entry);
                     if (usable && buckets.size() < policy.count(rule) && buckets.add(rule.bucket(entry))) {
                         String bucket = rule == BackupRetentionPolicy.Rule.LAST ? "" : " " + rule.bucket(entry);
-                        reasons.get(entry.id()).add(rule.words() + bucket);
+                        reasons.get(entry.id()).add(rule.label() + bucket);
                     }
                 }
             }
@@ -171,40 +171,41 @@ public final class BackupPruner {
         /** Checks the whole chain: a restore is only as good as the worst archive in it. */
         private static boolean isVerified(BackupChains chains, CatalogEntry entry) {
             return chains.chain(entry.id())
-                    .filter(chain -> chain.unverified().isEmpty())
+                    .filter(chain -> chain.firstUnverified().isEmpty())
                     .isPresent();
         }
 
         /** As far as is known now. */
         private static boolean isUsable(BackupChains chains, CatalogEntry entry) {
             return chains.chain(entry.id())
-                    .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::mayBeReadAgain))
+                    .filter(chain -> chain.archives().stream().noneMatch(RetentionEvaluator::hasTransientFailure))
                     .isPresent();
         }
 
-        private static boolean mayBeReadAgain(CatalogEntry entry) {
-            return entry.verification() != null && entry.verification().mayPass();
+        private static boolean hasTransientFailure(CatalogEntry entry) {
+            return entry.verification() != null && entry.verification().failedTransiently();
         }
 
-        private static void keepUnclear(
+        private static void keepUnavailable(
                 List<CatalogEntry> entries, List<CatalogEntry> present, Map<String, List<String>> reasons) {
-            Set<String> waiting = new HashSet<>();
-            entries.forEach(entry -> waiting.add(entry.id()));
-            present.forEach(entry -> waiting.remove(entry.id()));
-            waiting.forEach(id -> reasons.get(id).add("its archive is missing or has changed: raftkvctl repo check"));
+            Set<String> unavailable = new HashSet<>();
+            entries.forEach(entry -> unavailable.add(entry.id()));
+            present.forEach(entry -> unavailable.remove(entry.id()));
+            unavailable.forEach(
+                    id -> reasons.get(id).add("its archive is missing or has changed: raftkvctl repo check"));
             for (CatalogEntry entry : present) {
-                if (mayBeReadAgain(entry)) {
+                if (hasTransientFailure(entry)) {
                     reasons.get(entry.id())
                             .add("it could not be read, possibly because of a temporary error: raftkvctl"
                                     + " backup verify " + entry.id());
-                    waiting.add(entry.id());
+                    unavailable.add(entry.id());
                 }
             }
             boolean grown = true;
             while (grown) {
                 grown = false;
                 for (CatalogEntry entry : entries) {
-                    if (waiting.contains(entry.parent()) && waiting.add(entry.id())) {
+                    if (unavailable.contains(entry.parent()) && unavailable.add(entry.id())) {
                         reasons.get(entry.id())
                                 .add("depends on " + entry.parent() + ", which may become available again");
                         grown = true;
@@ -224,10 +225,10 @@ public final class BackupPruner {
                 Set<String> seen = new HashSet<>();
                 CatalogEntry child = entry;
                 while (child.parent() != null && byId.containsKey(child.parent()) && seen.add(child.parent())) {
-                    String because = "needed by " + child.id();
-                    List<String> ofParent = reasons.get(child.parent());
-                    if (!ofParent.contains(because)) {
-                        ofParent.add(because);
+                    String reason = "needed by " + child.id();
+                    List<String> parentReasons = reasons.get(child.parent());
+                    if (!parentReasons.contains(reason)) {
+                        parentReasons.add(reason);
                     }
                     child = byId.get(child.parent());
                 }

@@ -52,7 +52,7 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
             };
         }
 
-        String words() {
+        String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -68,13 +68,13 @@ public record BackupRetentionPolicy(int last, int hourly, int daily, int weekly,
     }
 
     /** For the plan: {@code last 3, daily 7}. */
-    public String words() {
-        List<String> words = new ArrayList<>();
+    public String describe() {
+        List<String> describe = new ArrayList<>();
         for (Rule rule : Rule.values()) {
             if (count(rule) > 0) {
-                words.add(rule.words() + " " + count(rule));
+                describe.add(rule.label() + " " + count(rule));
             }
         }
-        return String.join(", ", words);
+        return String.join(", ", describe);
     }
 }

@@ -14,7 +14,7 @@ import java.util.HexFormat;
  */
 final class CatalogCodec {
     static final int FORMAT_VERSION = 1;
-    private static final String SEAL = "sha256 ";
+    private static final String CHECKSUM_PREFIX = "sha256 ";
 
     private CatalogCodec() {}
 
@@ -23,7 +23,7 @@ final class CatalogCodec {
         json.put("format_version", FORMAT_VERSION);
         json.setAll((ObjectNode) Json.mapper().valueToTree(entry));
         byte[] line = Json.bytes(json);
-        String text = new String(line, StandardCharsets.UTF_8) + "\n" + SEAL + digest(line) + "\n";
+        String text = new String(line, StandardCharsets.UTF_8) + "\n" + CHECKSUM_PREFIX + digest(line) + "\n";
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -38,7 +38,7 @@ final class CatalogCodec {
             throw new CorruptCatalogException(name, "it is truncated");
         }
         byte[] line = text.substring(0, end).getBytes(StandardCharsets.UTF_8);
-        if (!text.substring(end + 1).equals(SEAL + digest(line) + "\n")) {
+        if (!text.substring(end + 1).equals(CHECKSUM_PREFIX + digest(line) + "\n")) {
             throw new CorruptCatalogException(name, "its checksum does not match its content");
         }
         try {
@@ -57,6 +57,6 @@ final class CatalogCodec {
     }
 
     private static String digest(byte[] line) {
-        return HexFormat.of().formatHex(Sha256.start().digest(line));
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(line));
     }
 }

@@ -74,12 +74,12 @@ public record CatalogEntry(
     /**
      * Orders backups by their position in the log, because the clocks of the nodes that they come from may disagree.
      */
-    static final Comparator<CatalogEntry> PROGRESS = Comparator.comparingLong(CatalogEntry::epoch)
+    static final Comparator<CatalogEntry> BY_LOG_POSITION = Comparator.comparingLong(CatalogEntry::epoch)
             .thenComparing(CatalogEntry::last)
             .thenComparingLong(CatalogEntry::createdMillis)
             .thenComparing(CatalogEntry::backupId);
 
-    static final Comparator<CatalogEntry> AGE =
+    static final Comparator<CatalogEntry> BY_CREATION_TIME =
             Comparator.comparingLong(CatalogEntry::createdMillis).thenComparing(CatalogEntry::backupId);
 
     /**
@@ -88,8 +88,8 @@ public record CatalogEntry(
      */
     public static Optional<CatalogEntry> newest(Collection<CatalogEntry> entries) {
         Map<String, CatalogEntry> furthest = new HashMap<>();
-        entries.forEach(entry -> furthest.merge(entry.clusterId(), entry, BinaryOperator.maxBy(PROGRESS)));
-        return furthest.values().stream().max(AGE);
+        entries.forEach(entry -> furthest.merge(entry.clusterId(), entry, BinaryOperator.maxBy(BY_LOG_POSITION)));
+        return furthest.values().stream().max(BY_CREATION_TIME);
     }
 
     /** Of an archive that has just been read back. */
@@ -112,7 +112,7 @@ public record CatalogEntry(
                 state.stateHash(),
                 state.index(),
                 read.sizeBytes(),
-                id.begun().toEpochMilli(),
+                id.startedAt().toEpochMilli(),
                 read.manifest().map(manifest -> manifest.createdBy()).orElse(PLAIN_TAR),
                 BackupCheckResult.good(verifiedMillis, VerificationLevel.CONTENTS),
                 null,
@@ -129,7 +129,7 @@ public record CatalogEntry(
     }
 
     /** The entry after which the state has {@link #keyCount} and {@link #stateHash}. */
-    public long knownAt() {
+    public long effectiveStateIndex() {
         return stateIndex == null ? snapshot.index() : stateIndex;
     }
 
@@ -138,7 +138,7 @@ public record CatalogEntry(
         return PLAIN_TAR.equals(createdBy);
     }
 
-    public Optional<String> continues() {
+    public Optional<String> parentId() {
         return Optional.ofNullable(parent);
     }
 
@@ -154,7 +154,7 @@ public record CatalogEntry(
     }
 
     /** Why it may not restore correctly; a backup that was never checked is not in doubt. */
-    public Optional<String> doubt() {
+    public Optional<String> checkFailure() {
         if (failedToRestore()) {
             return Optional.of("the test restore of " + id + " failed: " + drill.problem());
         }
@@ -167,12 +167,12 @@ public record CatalogEntry(
         return deletingSinceMillis != null;
     }
 
-    public CatalogEntry withVerification(BackupCheckResult outcome) {
-        return with(outcome, drill, deletingSinceMillis);
+    public CatalogEntry withVerification(BackupCheckResult backupCheckResult) {
+        return with(backupCheckResult, drill, deletingSinceMillis);
     }
 
-    public CatalogEntry withDrill(BackupCheckResult outcome) {
-        return with(verification, outcome, deletingSinceMillis);
+    public CatalogEntry withDrill(BackupCheckResult backupCheckResult) {
+        return with(verification, backupCheckResult, deletingSinceMillis);
     }
 
     CatalogEntry deletingSince(long millis) {

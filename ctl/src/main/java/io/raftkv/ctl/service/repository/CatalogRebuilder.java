@@ -36,29 +36,30 @@ public final class CatalogRebuilder {
     }
 
     public CatalogRepairResult repair(
-            RepositoryIssue difference, Optional<BackupKey> key, Supplier<BackupProgress> progress) throws IOException {
-        switch (difference.kind()) {
+            RepositoryIssue repositoryIssue, Optional<BackupKey> key, Supplier<BackupProgress> progress)
+            throws IOException {
+        switch (repositoryIssue.kind()) {
             case ENTRY_MISSING, ENTRY_DAMAGED, SIZE_DIFFERS, KNOWN_BAD -> {
-                BackupId id = new BackupId(difference.name());
+                BackupId id = new BackupId(repositoryIssue.name());
                 Optional<String> archive = archive(id);
                 return archive.isPresent()
-                        ? readAgain(difference, id, archive.get(), key, progress.get())
-                        : forget(difference, id);
+                        ? rebuildEntry(repositoryIssue, id, archive.get(), key, progress.get())
+                        : removeEntry(repositoryIssue, id);
             }
             case ARCHIVE_MISSING -> {
-                return forget(difference, new BackupId(difference.name()));
+                return removeEntry(repositoryIssue, new BackupId(repositoryIssue.name()));
             }
             case UNLOCKED -> {
-                repository.lockDown(difference.name());
-                return new CatalogRepairResult(difference, true, "locked");
+                repository.applyObjectLock(repositoryIssue.name());
+                return new CatalogRepairResult(repositoryIssue, true, "locked");
             }
             case LEFTOVER -> {
-                IncomingBackup.sweep(repository, lock);
-                return new CatalogRepairResult(difference, true, "removed");
+                IncomingBackup.cleanUpAbandoned(repository, lock);
+                return new CatalogRepairResult(repositoryIssue, true, "removed");
             }
             default -> {
                 return new CatalogRepairResult(
-                        difference, false, difference.kind().words());
+                        repositoryIssue, false, repositoryIssue.kind().description());
             }
         }
     }
@@ -70,8 +71,12 @@ public final class CatalogRebuilder {
                 .findFirst();
     }
 
-    private CatalogRepairResult readAgain(
-            RepositoryIssue difference, BackupId id, String archive, Optional<BackupKey> key, BackupProgress progress)
+    private CatalogRepairResult rebuildEntry(
+            RepositoryIssue repositoryIssue,
+            BackupId id,
+            String archive,
+            Optional<BackupKey> key,
+            BackupProgress progress)
             throws IOException {
         Path file = repository.storage().file(archive);
         try {
@@ -82,22 +87,22 @@ public final class CatalogRebuilder {
             StoredArchive stored = StoredArchive.read(file, archive, BackupVerifier.keyIdOf(file), ignored -> {});
             lock.requireHeld();
             repository.put(CatalogEntry.of(id, stored, read, clock.millis()));
-            repository.lockDown(id.value());
+            repository.applyObjectLock(id.value());
             return new CatalogRepairResult(
-                    difference,
+                    repositoryIssue,
                     true,
                     "verified and added to the catalog, up to index "
                             + read.last().index());
         } catch (BackupInvalidException e) {
-            return new CatalogRepairResult(difference, false, "not repaired: " + e.reason());
+            return new CatalogRepairResult(repositoryIssue, false, "not repaired: " + e.reason());
         } finally {
             repository.storage().release(archive);
         }
     }
 
-    private CatalogRepairResult forget(RepositoryIssue difference, BackupId id) throws IOException {
+    private CatalogRepairResult removeEntry(RepositoryIssue repositoryIssue, BackupId id) throws IOException {
         lock.requireHeld();
-        repository.storage().delete(Repository.CATALOGUE + "/" + id + Repository.SUFFIX);
-        return new CatalogRepairResult(difference, true, "its archive is missing: removed from the catalog");
+        repository.storage().delete(Repository.CATALOG + "/" + id + Repository.SUFFIX);
+        return new CatalogRepairResult(repositoryIssue, true, "its archive is missing: removed from the catalog");
     }
 }

@@ -44,7 +44,7 @@ public final class DirectoryStorage implements RepositoryStorage {
     private final Disk disk;
     private final Path directory;
 
-    private final PermissionSetter modes;
+    private final PermissionSetter permissionSetter;
     private final Consumer<String> warnings;
 
     /** What {@code chmod} does. Shares refuse it, or only pretend. */
@@ -56,8 +56,8 @@ public final class DirectoryStorage implements RepositoryStorage {
         this(disk, directory, Files::setPosixFilePermissions, warning -> {});
     }
 
-    DirectoryStorage(Disk disk, Path directory, PermissionSetter modes, Consumer<String> warnings) {
-        this.modes = modes;
+    DirectoryStorage(Disk disk, Path directory, PermissionSetter permissionSetter, Consumer<String> warnings) {
+        this.permissionSetter = permissionSetter;
         this.warnings = warnings;
         this.disk = disk;
         this.directory = directory.toAbsolutePath().normalize();
@@ -94,7 +94,7 @@ public final class DirectoryStorage implements RepositoryStorage {
                         !attributes.isRegularFile(),
                         attributes.size(),
                         attributes.lastModifiedTime().toInstant()));
-            } catch (NoSuchFileException goneMeanwhile) {
+            } catch (NoSuchFileException deleted) {
                 continue;
             }
         }
@@ -122,12 +122,12 @@ public final class DirectoryStorage implements RepositoryStorage {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
         Path path = directory.resolve(name);
-        makePrivate(path.getParent());
+        createPrivateDirectory(path.getParent());
         Path temporary = temporary(path);
         try {
             write(temporary, content);
-            claim(path, temporary, content);
-        } catch (FileAlreadyExistsException taken) {
+            createAtomically(path, temporary, content);
+        } catch (FileAlreadyExistsException exists) {
             return false;
         } finally {
             Files.deleteIfExists(temporary);
@@ -137,12 +137,12 @@ public final class DirectoryStorage implements RepositoryStorage {
     }
 
     /** Written as a whole: half a lock, left by a killed process, would block everybody for five minutes. */
-    private void claim(Path path, Path whole, byte[] content) throws IOException {
+    private void createAtomically(Path path, Path whole, byte[] content) throws IOException {
         try {
             Files.createLink(path, whole);
-        } catch (FileAlreadyExistsException taken) {
-            throw taken;
-        } catch (UnsupportedOperationException | FileSystemException noHardLinksHere) {
+        } catch (FileAlreadyExistsException exists) {
+            throw exists;
+        } catch (UnsupportedOperationException | FileSystemException unsupported) {
             write(path, content);
         }
     }
@@ -160,7 +160,7 @@ public final class DirectoryStorage implements RepositoryStorage {
     @Override
     public void put(String name, byte[] content) throws IOException {
         Path path = directory.resolve(name);
-        makePrivate(path.getParent());
+        createPrivateDirectory(path.getParent());
         Path temporary = temporary(path);
         try {
             write(temporary, content);
@@ -181,7 +181,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         try (DiskFile file = disk.create(path)) {
             restrict(path);
             file.write(ByteBuffer.wrap(content), 0);
-            file.force();
+            file.sync();
         }
     }
 
@@ -190,7 +190,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         Path path = directory.resolve(name);
         try (DiskFile file = disk.openForWriting(path)) {
             file.write(ByteBuffer.wrap(content), 0);
-            file.force();
+            file.sync();
         } catch (NoSuchFileException gone) {
             return false;
         }
@@ -213,7 +213,7 @@ public final class DirectoryStorage implements RepositoryStorage {
     @Override
     public Path stage(String archive) throws IOException {
         Path incoming = directory.resolve(INCOMING);
-        makePrivate(incoming);
+        createPrivateDirectory(incoming);
         return incoming.resolve(archive);
     }
 
@@ -225,7 +225,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         }
         Path staged = stage(archive);
         boolean refused = !restrict(staged);
-        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissions.is(staged, directory);
+        boolean open = !BackupId.isEncrypted(archive) && ArchivePermissions.isReadableByOthers(staged, directory);
         if (open && refused) {
             throw new RemoteStorageException(
                     ExitCode.REFUSED,
@@ -245,13 +245,13 @@ public final class DirectoryStorage implements RepositoryStorage {
     @Override
     public void discard(String archive) throws IOException {
         Path incoming = directory.resolve(INCOMING);
-        for (Path left : disk.list(incoming)) {
-            String name = left.getFileName().toString().replaceFirst("^\\.+", "");
+        for (Path leftover : disk.list(incoming)) {
+            String name = leftover.getFileName().toString().replaceFirst("^\\.+", "");
             if (name.equals(archive) || name.startsWith(archive + ".")) {
-                if (Files.isDirectory(left, LinkOption.NOFOLLOW_LINKS)) {
-                    disk.deleteTree(left);
+                if (Files.isDirectory(leftover, LinkOption.NOFOLLOW_LINKS)) {
+                    disk.deleteTree(leftover);
                 } else {
-                    disk.delete(left);
+                    disk.delete(leftover);
                 }
             }
         }
@@ -262,7 +262,7 @@ public final class DirectoryStorage implements RepositoryStorage {
         return directory.resolve(archive);
     }
 
-    private void makePrivate(Path path) throws IOException {
+    private void createPrivateDirectory(Path path) throws IOException {
         if (!disk.isDirectory(path)) {
             disk.createDirectories(path.getParent());
             // With its mode from the start: some shares take one only then.
@@ -276,15 +276,16 @@ public final class DirectoryStorage implements RepositoryStorage {
     private boolean restrict(Path path) throws IOException {
         boolean set = true;
         try {
-            modes.set(path, Files.isDirectory(path) ? PRIVATE_DIRECTORY : PosixFilePermissions.fromString("rw-------"));
-        } catch (UnsupportedOperationException | FileSystemException noModesHere) {
+            permissionSetter.set(
+                    path, Files.isDirectory(path) ? PRIVATE_DIRECTORY : PosixFilePermissions.fromString("rw-------"));
+        } catch (UnsupportedOperationException | FileSystemException unsupported) {
             set = false;
         }
-        giveToOwner(path);
+        chownToDirectoryOwner(path);
         return set;
     }
 
-    private void giveToOwner(Path path) throws IOException {
+    private void chownToDirectoryOwner(Path path) throws IOException {
         PosixFileAttributes whole = Files.readAttributes(directory, PosixFileAttributes.class);
         PosixFileAttributeView own =
                 Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
@@ -292,26 +293,26 @@ public final class DirectoryStorage implements RepositoryStorage {
             try {
                 own.setOwner(whole.owner());
                 own.setGroup(whole.group());
-            } catch (FileSystemException ownersAreFixedHere) {
+            } catch (FileSystemException ignored) {
                 // A mount that gives all files one owner, or one that trusts no other machine's root.
             }
         }
     }
 
     @Override
-    public void unifyRights() throws IOException {
+    public void normalizeOwnership() throws IOException {
         for (StorageItem item : IS_ROOT ? list("") : List.<StorageItem>of()) {
             Path path = directory.resolve(item.name());
             if (!item.directory() && !Files.isSymbolicLink(path)) {
-                giveToOwner(path);
+                chownToDirectoryOwner(path);
             }
         }
-        for (String ours : List.of(Repository.CATALOGUE, INCOMING, RepositoryLock.DIRECTORY)) {
-            Path path = directory.resolve(ours);
+        for (String subdirectory : List.of(Repository.CATALOG, INCOMING, RepositoryLock.DIRECTORY)) {
+            Path path = directory.resolve(subdirectory);
             if (IS_ROOT && disk.isDirectory(path)) {
-                giveToOwner(path);
+                chownToDirectoryOwner(path);
                 for (Path each : disk.list(path)) {
-                    giveToOwner(each);
+                    chownToDirectoryOwner(each);
                 }
             }
         }

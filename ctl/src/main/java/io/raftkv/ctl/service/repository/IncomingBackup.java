@@ -30,21 +30,21 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     static IncomingBackup begin(
-            Repository repository, RepositoryLock lock, Instant begun, boolean encrypted, Optional<String> parent)
+            Repository repository, RepositoryLock lock, Instant startedAt, boolean encrypted, Optional<String> parent)
             throws IOException {
         RepositoryStorage storage = repository.storage();
         for (int number = 1; number <= BackupId.NUMBER_MAX; number++) {
-            BackupId id = BackupId.of(begun, number);
-            byte[] mark = lock.holder().making(id, parent.orElse(null)).encode();
-            if (!storage.create(markName(id), mark)) {
+            BackupId id = BackupId.of(startedAt, number);
+            byte[] marker = lock.holder().forBackup(id, parent.orElse(null)).encode();
+            if (!storage.create(markerName(id), marker)) {
                 continue;
             }
             // Looked at under the mark: before it, the last one who had it could still publish this id.
             if (!isTaken(repository, id)) {
-                lock.keepAlive(markName(id), mark);
+                lock.keepAlive(markerName(id), marker);
                 return new IncomingBackup(repository, lock, id, encrypted);
             }
-            storage.delete(markName(id));
+            storage.delete(markerName(id));
         }
         throw new CtlException(
                 ExitCode.FAILURE, BackupId.NUMBER_MAX + " backups were started in one second", "try again later");
@@ -58,18 +58,18 @@ public final class IncomingBackup implements AutoCloseable {
     static IncomingBackup copyOf(Repository repository, RepositoryLock lock, CatalogEntry entry) throws IOException {
         BackupId id = entry.backupId();
         requireFree(repository, entry);
-        byte[] mark = lock.holder().making(id, entry.parent()).encode();
-        if (!repository.storage().create(markName(id), mark)) {
+        byte[] marker = lock.holder().forBackup(id, entry.parent()).encode();
+        if (!repository.storage().create(markerName(id), marker)) {
             throw new CtlException(
                     ExitCode.LOCKED, id + " is already being copied to " + repository.location(), "try again later");
         }
-        lock.keepAlive(markName(id), mark);
+        lock.keepAlive(markerName(id), marker);
         return new IncomingBackup(repository, lock, id, entry.keyId() != null);
     }
 
     /** An entry whose archive was lost is no obstacle: the copy brings it back. */
     private static void requireFree(Repository repository, CatalogEntry original) throws IOException {
-        Optional<CatalogEntry> known = repository.catalogue().entries().stream()
+        Optional<CatalogEntry> known = repository.catalog().entries().stream()
                 .filter(entry -> entry.id().equals(original.id()))
                 .findFirst();
         if (known.isPresent() && !known.get().sha256().equals(original.sha256())) {
@@ -93,34 +93,34 @@ public final class IncomingBackup implements AutoCloseable {
         return archive
                 || repository
                         .storage()
-                        .read(Repository.CATALOGUE + "/" + id + Repository.SUFFIX)
+                        .read(Repository.CATALOG + "/" + id + Repository.SUFFIX)
                         .isPresent();
     }
 
-    private static String markName(BackupId id) {
+    private static String markerName(BackupId id) {
         return DirectoryStorage.INCOMING + "/" + id + Repository.SUFFIX;
     }
 
     /** @param now by the clock of the place */
-    static List<IncomingBackupMarker> marks(Repository repository, Instant now) throws IOException {
-        List<IncomingBackupMarker> marks = new ArrayList<>();
+    static List<IncomingBackupMarker> listMarkers(Repository repository, Instant now) throws IOException {
+        List<IncomingBackupMarker> listMarkers = new ArrayList<>();
         for (StorageItem item : repository.storage().list(DirectoryStorage.INCOMING)) {
             Optional<BackupId> id = Repository.entryId(item.name());
             if (id.isEmpty()) {
                 continue;
             }
-            Optional<byte[]> content = repository.storage().read(markName(id.get()));
+            Optional<byte[]> content = repository.storage().read(markerName(id.get()));
             if (content.isPresent()) {
                 Optional<RepositoryLockHolder> maker = RepositoryLockHolder.decode(content.get());
                 boolean expired =
                         item.modified().plus(repository.times().expiry()).isBefore(now);
-                marks.add(new IncomingBackupMarker(
+                listMarkers.add(new IncomingBackupMarker(
                         id.get(),
                         maker.orElse(null),
                         expired || maker.isPresent() && maker.get().isKnownDead()));
             }
         }
-        return marks;
+        return listMarkers;
     }
 
     /**
@@ -129,34 +129,34 @@ public final class IncomingBackup implements AutoCloseable {
      *
      * @return the backups that were never finished
      */
-    static List<BackupId> sweep(Repository repository, RepositoryLock lock) throws IOException {
-        List<BackupId> swept = new ArrayList<>();
+    static List<BackupId> cleanUpAbandoned(Repository repository, RepositoryLock lock) throws IOException {
+        List<BackupId> abandoned = new ArrayList<>();
         Instant now = lock.now();
-        for (IncomingBackupMarker mark : marks(repository, now)) {
-            if (mark.stale()) {
-                Optional<CatalogEntry> published = published(repository, mark.id());
-                if (published.isPresent()) {
+        for (IncomingBackupMarker marker : listMarkers(repository, now)) {
+            if (marker.stale()) {
+                Optional<CatalogEntry> pendingEntry = pendingEntry(repository, marker.id());
+                if (pendingEntry.isPresent()) {
                     lock.requireHeld();
-                    repository.put(published.get());
+                    repository.put(pendingEntry.get());
                 }
-                repository.lockDown(mark.id().value());
-                repository.storage().discard(mark.id().archive(false));
-                repository.storage().discard(mark.id().archive(true));
-                repository.storage().revoke(markName(mark.id()));
-                if (published.isEmpty() && !isTaken(repository, mark.id())) {
-                    swept.add(mark.id());
+                repository.applyObjectLock(marker.id().value());
+                repository.storage().discard(marker.id().archive(false));
+                repository.storage().discard(marker.id().archive(true));
+                repository.storage().revoke(markerName(marker.id()));
+                if (pendingEntry.isEmpty() && !isTaken(repository, marker.id())) {
+                    abandoned.add(marker.id());
                 }
             }
         }
-        sweepTemporary(repository, now);
-        repository.storage().unifyRights();
-        return swept;
+        deleteTemporaryFiles(repository, now);
+        repository.storage().normalizeOwnership();
+        return abandoned;
     }
 
     /** Small files whose writer was killed before it could rename them. */
-    private static void sweepTemporary(Repository repository, Instant now) throws IOException {
+    private static void deleteTemporaryFiles(Repository repository, Instant now) throws IOException {
         for (String directory : List.of(
-                "", Repository.CATALOGUE + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
+                "", Repository.CATALOG + "/", DirectoryStorage.INCOMING + "/", RepositoryLock.DIRECTORY + "/")) {
             for (StorageItem item : repository.storage().list(directory)) {
                 boolean old = item.modified().plus(repository.times().expiry()).isBefore(now);
                 if (old && DirectoryStorage.isTemporary(item.name())) {
@@ -167,18 +167,18 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** The entry still missing for an archive that already has its final name; empty if none is missing. */
-    static Optional<CatalogEntry> published(Repository repository, BackupId id) throws IOException {
+    static Optional<CatalogEntry> pendingEntry(Repository repository, BackupId id) throws IOException {
         RepositoryStorage storage = repository.storage();
-        if (storage.read(Repository.CATALOGUE + "/" + id + Repository.SUFFIX).isPresent()) {
+        if (storage.read(Repository.CATALOG + "/" + id + Repository.SUFFIX).isPresent()) {
             return Optional.empty();
         }
         for (StorageItem item : storage.list("")) {
             boolean archive = BackupId.ofArchive(item.name()).filter(id::equals).isPresent();
-            Optional<byte[]> owed = archive ? storage.read(owedName(item.name())) : Optional.empty();
-            if (owed.isPresent()) {
+            Optional<byte[]> pending = archive ? storage.read(pendingEntryName(item.name())) : Optional.empty();
+            if (pending.isPresent()) {
                 try {
-                    return Optional.of(Repository.decode(id, owed.get()));
-                } catch (CorruptCatalogException readFromTheArchiveInstead) {
+                    return Optional.of(Repository.decode(id, pending.get()));
+                } catch (CorruptCatalogException corrupt) {
                     return Optional.empty();
                 }
             }
@@ -187,7 +187,7 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     /** Lies beside the staged archive, and goes with it. */
-    private static String owedName(String archive) {
+    private static String pendingEntryName(String archive) {
         return DirectoryStorage.INCOMING + "/" + archive + ".entry";
     }
 
@@ -227,8 +227,8 @@ public final class IncomingBackup implements AutoCloseable {
     }
 
     private CatalogEntry publish(CatalogEntry entry) throws IOException {
-        repository.storage().deliver(archive());
-        repository.storage().put(owedName(archive()), CatalogCodec.encode(entry));
+        repository.storage().uploadStaged(archive());
+        repository.storage().put(pendingEntryName(archive()), CatalogCodec.encode(entry));
         lock.requireHeld();
         repository.storage().publish(archive());
         try {
@@ -243,13 +243,13 @@ public final class IncomingBackup implements AutoCloseable {
                             + " repo check --rebuild --repo " + repository.location(),
                     e);
         }
-        lockDown(entry);
+        applyObjectLock(entry);
         return entry;
     }
 
-    private void lockDown(CatalogEntry entry) throws IOException {
+    private void applyObjectLock(CatalogEntry entry) throws IOException {
         try {
-            repository.lockDown(entry.id());
+            repository.applyObjectLock(entry.id());
         } catch (RemoteStorageException e) {
             throw new CtlException(
                     ExitCode.PARTIAL,
@@ -272,11 +272,11 @@ public final class IncomingBackup implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        lock.letGo(markName(id));
-        if (published(repository, id).isPresent()) {
+        lock.stopKeepAlive(markerName(id));
+        if (pendingEntry(repository, id).isPresent()) {
             return;
         }
         repository.storage().discard(archive());
-        repository.storage().delete(markName(id));
+        repository.storage().delete(markerName(id));
     }
 }

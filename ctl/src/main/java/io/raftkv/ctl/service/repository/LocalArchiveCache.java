@@ -16,7 +16,7 @@ import java.util.Map;
  * All are gone when the process ends.
  */
 public final class LocalArchiveCache {
-    private static final Path LARGE_FILES = Path.of("/var/tmp");
+    private static final Path DEFAULT_PARENT = Path.of("/var/tmp");
 
     private final Path parent;
     private final Output output;
@@ -25,7 +25,7 @@ public final class LocalArchiveCache {
     /** Below {@code TMPDIR}, or else {@code /var/tmp}. */
     public static LocalArchiveCache of(Map<String, String> environment, Output output) {
         String variable = environment.getOrDefault("TMPDIR", "");
-        return new LocalArchiveCache(variable.isBlank() ? LARGE_FILES : Path.of(variable), output);
+        return new LocalArchiveCache(variable.isBlank() ? DEFAULT_PARENT : Path.of(variable), output);
     }
 
     /** @param parent has room for the largest archive and all that it continues */
@@ -41,12 +41,13 @@ public final class LocalArchiveCache {
 
     private synchronized Path directory() throws IOException {
         if (scratch == null) {
-            ScratchDirectory claimed = ScratchDirectory.claim(
-                    parent, left -> output.remark("removed the files of a command that was killed: " + left));
+            ScratchDirectory claimed = ScratchDirectory.create(
+                    parent,
+                    leftover -> output.warnUnlessQuiet("removed the files of a command that was killed: " + leftover));
             InterruptHook.run(() -> {
                 try {
                     claimed.close();
-                } catch (IOException leftToTheNext) {
+                } catch (IOException ignored) {
                     // Which tells these files from those in use by their lock.
                 }
             });
@@ -61,9 +62,9 @@ public final class LocalArchiveCache {
     }
 
     /** Sends what was written to {@link #staged}. */
-    public void send(String archive, Transfer transfer) throws IOException {
+    public void upload(String archive, Transfer transfer) throws IOException {
         Path file = staged(archive);
-        watched("send " + archive, Files.size(file), file, transfer);
+        transferWithProgress("send " + archive, Files.size(file), file, transfer);
     }
 
     /**
@@ -82,7 +83,7 @@ public final class LocalArchiveCache {
         }
         Path partial = file.resolveSibling(archive + ".part");
         try {
-            watched("fetch " + archive, sizeBytes, partial, transfer);
+            transferWithProgress("fetch " + archive, sizeBytes, partial, transfer);
             Files.move(partial, file);
         } finally {
             Files.deleteIfExists(partial);
@@ -90,9 +91,9 @@ public final class LocalArchiveCache {
         return file;
     }
 
-    private void watched(String words, long totalBytes, Path file, Transfer transfer) throws IOException {
-        try (ProgressBar shown = output.progress(words, totalBytes)) {
-            transfer.run(file, (doneBytes, total) -> shown.reach(doneBytes));
+    private void transferWithProgress(String label, long totalBytes, Path file, Transfer transfer) throws IOException {
+        try (ProgressBar progress = output.progress(label, totalBytes)) {
+            transfer.run(file, (doneBytes, total) -> progress.advanceTo(doneBytes));
         }
     }
 

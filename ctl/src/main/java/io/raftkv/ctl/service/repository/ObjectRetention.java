@@ -18,5 +18,5 @@ public interface ObjectRetention {
     Map<String, Instant> until(Collection<String> names) throws IOException;
 
     /** Other contents that a small file had, and that are still kept; none where this user may not see them. */
-    List<byte[]> replaced(String name) throws IOException;
+    List<byte[]> previousVersions(String name) throws IOException;
 }

@@ -25,20 +25,20 @@ public record ParentBackupSelection(Optional<CatalogEntry> parent, String reason
             return none("there is no backup of this cluster yet");
         }
         Optional<CatalogEntry> newest =
-                own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogEntry.PROGRESS);
+                own.stream().filter(entry -> entry.epoch() == epoch).max(CatalogEntry.BY_LOG_POSITION);
         if (newest.isEmpty()) {
             return none("the cluster has started a new epoch since its last backup");
         }
         BackupChains chains = BackupChains.of(own);
         Optional<BackupChain> chain = chains.chain(newest.get().id());
         if (chain.isEmpty()) {
-            return none(chains.flaw(newest.get().id()).orElse("the chain of the last backup is broken"));
+            return none(chains.problem(newest.get().id()).orElse("the chain of the last backup is broken"));
         }
-        Optional<CatalogEntry> unverified = chain.get().unverified();
+        Optional<CatalogEntry> unverified = chain.get().firstUnverified();
         if (unverified.isPresent()) {
             return none(unverified.get().id() + " is not verified");
         }
-        Optional<String> reached = limit.reachedBy(chain.get(), now);
+        Optional<String> reached = limit.fullBackupReason(chain.get(), now);
         return reached.isPresent() ? none(reached.get()) : new ParentBackupSelection(newest, "");
     }
 

@@ -11,29 +11,29 @@ public final class PointNotCoveredException extends CtlException {
     private static final long serialVersionUID = 1L;
 
     /** The first epoch raises the revisions to this; few logs ever get so far. */
-    private static final long REVISIONS_BEGIN = 1L << 32;
+    private static final long FIRST_EPOCH_REVISION = 1L << 32;
 
     private final transient Optional<RecoveryPoint> before;
     private final transient Optional<RecoveryPoint> after;
 
     PointNotCoveredException(
-            RestoreTarget target, String where, Optional<RecoveryPoint> before, Optional<RecoveryPoint> after) {
+            RestoreTarget target, String location, Optional<RecoveryPoint> before, Optional<RecoveryPoint> after) {
         super(
                 ExitCode.NOT_COVERED,
-                "no backup in " + where + " covers " + target + "; nearest earlier point: "
-                        + before.map(RecoveryPoint::words).orElse("none") + "; nearest later point: "
-                        + after.map(RecoveryPoint::words).orElse("none"),
+                "no backup in " + location + " covers " + target + "; nearest earlier point: "
+                        + before.map(RecoveryPoint::describe).orElse("none") + "; nearest later point: "
+                        + after.map(RecoveryPoint::describe).orElse("none"),
                 before.or(() -> after)
                         .map(point -> "raftkvctl restore plan " + point.backup() + " --to-index " + point.index())
-                        .map(nearest -> after.isPresent() ? nearest : afterAll(target, where, nearest))
+                        .map(nearest -> after.isPresent() ? nearest : hintAfterLastBackup(target, location, nearest))
                         .orElse(null));
         this.before = before;
         this.after = after;
     }
 
     /** Usually such a moment lies after the last backup, and the nodes still have what was written since. */
-    private static String afterAll(RestoreTarget target, String where, String nearest) {
-        if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= REVISIONS_BEGIN) {
+    private static String hintAfterLastBackup(RestoreTarget target, String location, String nearest) {
+        if (target instanceof RestoreTarget.AtIndex index && index.wanted() >= FIRST_EPOCH_REVISION) {
             return "if " + index.wanted()
                     + " is a key's revision, raftkvctl kv history KEY shows when it was written; use that time"
                     + " with --to-time";
@@ -42,7 +42,7 @@ public final class PointNotCoveredException extends CtlException {
             return "that time is in the future: check the date and time zone, or restore the newest point: " + nearest;
         }
         return "if a node is still running, back up the latest changes, then repeat this command: raftkvctl"
-                + " backup create --incremental --repo " + where + "; otherwise, restore an earlier point: "
+                + " backup create --incremental --repo " + location + "; otherwise, restore an earlier point: "
                 + nearest;
     }
 

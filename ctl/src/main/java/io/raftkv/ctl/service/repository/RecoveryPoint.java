@@ -12,7 +12,7 @@ import java.time.Instant;
 public record RecoveryPoint(String backup, long index, Long stampMillis) {
 
     /** For people: {@code index 4711, 2026-12-17T02:00:00Z (b-20261217T020001Z)}. */
-    public String words() {
+    public String describe() {
         String time = stampMillis == null ? "" : ", " + Instant.ofEpochMilli(stampMillis);
         return "index " + index + time + " (" + backup + ")";
     }

@@ -25,7 +25,7 @@ public final class Repository {
     /** In place of an id: the newest backup. */
     public static final String LATEST = "latest";
 
-    static final String CATALOGUE = "catalogue";
+    static final String CATALOG = "catalogue";
     static final String LAST_RUN = "last-run.json";
     static final String LAST_DRILLS = "last-drills.json";
     static final String SUFFIX = ".json";
@@ -53,18 +53,18 @@ public final class Repository {
     public static Repository init(
             RepositoryStorage storage, Optional<String> keyId, Optional<Duration> lockFor, Instant now)
             throws IOException {
-        List<StorageItem> there = storage.list("");
-        if (there.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
+        List<StorageItem> items = storage.list("");
+        if (items.stream().anyMatch(item -> item.name().equals(RepositoryMarker.FILE_NAME))) {
             throw new CtlException(ExitCode.REFUSED, storage.location() + " is already a repository");
         }
-        if (holdsBackups(there)) {
-            throw withoutItsFile(storage);
+        if (containsBackups(items)) {
+            throw missingMarker(storage);
         }
-        if (there.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
+        if (items.stream().anyMatch(item -> !item.name().equals("lost+found"))) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     storage.location() + " is not empty: it contains "
-                            + there.get(0).name(),
+                            + items.get(0).name(),
                     "specify a separate directory; it need not exist yet");
         }
         if (lockFor.isPresent() && storage.retention().isEmpty()) {
@@ -79,17 +79,17 @@ public final class Repository {
                 keyId.orElse(null),
                 now.toEpochMilli(),
                 lockFor.map(Duration::toMillis).orElse(null));
-        Repository made = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
+        Repository repository = new Repository(storage, RepositoryLockTiming.DEFAULT, marker);
         storage.put(RepositoryMarker.FILE_NAME, marker.encode());
         if (lockFor.isPresent()) {
-            made.proveLocks();
+            repository.verifyObjectLockSupport();
         }
-        new RepositorySpaceReserve(storage).keep();
-        return made;
+        new RepositorySpaceReserve(storage).reserve();
+        return repository;
     }
 
     /** By locking the first file: many stores know nothing of locks, or only in some buckets. */
-    private void proveLocks() throws IOException {
+    private void verifyObjectLockSupport() throws IOException {
         try {
             lock(List.of(RepositoryMarker.FILE_NAME));
         } catch (IOException | RuntimeException e) {
@@ -98,11 +98,11 @@ public final class Repository {
         }
     }
 
-    static boolean holdsBackups(List<StorageItem> there) {
-        return there.stream().anyMatch(item -> BackupId.ofArchive(item.name()).isPresent());
+    static boolean containsBackups(List<StorageItem> items) {
+        return items.stream().anyMatch(item -> BackupId.ofArchive(item.name()).isPresent());
     }
 
-    static CtlException withoutItsFile(RepositoryStorage storage) {
+    static CtlException missingMarker(RepositoryStorage storage) {
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 storage.location() + " has backups, but its repository marker file is missing: "
@@ -115,15 +115,15 @@ public final class Repository {
      * and for how long they are locked.
      */
     public static Repository openOrRepair(RepositoryStorage storage, Consumer<String> repaired) throws IOException {
-        List<StorageItem> there = storage.list("");
-        if (isIn(storage) || !holdsBackups(there)) {
+        List<StorageItem> items = storage.list("");
+        if (existsIn(storage) || !containsBackups(items)) {
             return open(storage);
         }
-        BackupId newest = there.stream()
+        BackupId newest = items.stream()
                 .flatMap(item -> BackupId.ofArchive(item.name()).stream())
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        String archive = there.stream()
+        String archive = items.stream()
                 .map(StorageItem::name)
                 .filter(name -> BackupId.ofArchive(name).filter(newest::equals).isPresent())
                 .findFirst()
@@ -137,8 +137,8 @@ public final class Repository {
                 RepositoryMarker.FORMAT_VERSION,
                 UUID.randomUUID().toString(),
                 keyId.orElse(null),
-                newest.begun().toEpochMilli(),
-                until.map(end -> Duration.between(newest.begun(), end).toMillis())
+                newest.startedAt().toEpochMilli(),
+                until.map(end -> Duration.between(newest.startedAt(), end).toMillis())
                         .orElse(null));
         storage.put(RepositoryMarker.FILE_NAME, marker.encode());
         storage.release(archive);
@@ -148,7 +148,7 @@ public final class Repository {
         return open(storage);
     }
 
-    public static boolean isIn(RepositoryStorage storage) throws IOException {
+    public static boolean existsIn(RepositoryStorage storage) throws IOException {
         return storage.read(RepositoryMarker.FILE_NAME).isPresent();
     }
 
@@ -177,12 +177,12 @@ public final class Repository {
         return times;
     }
 
-    public Catalog catalogue() throws IOException {
+    public Catalog catalog() throws IOException {
         List<CatalogEntry> entries = new ArrayList<>();
         List<CatalogEntry> leaving = new ArrayList<>();
         List<CorruptCatalogException> damaged = new ArrayList<>();
         Map<String, byte[]> files =
-                storage.readAll(CATALOGUE, name -> entryId(name).isPresent());
+                storage.readAll(CATALOG, name -> entryId(name).isPresent());
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             try {
                 CatalogEntry entry = decode(entryId(file.getKey()).orElseThrow(), file.getValue());
@@ -191,13 +191,13 @@ public final class Repository {
                 damaged.add(e);
             }
         }
-        entries.sort(CatalogEntry.AGE);
-        leaving.sort(CatalogEntry.AGE);
+        entries.sort(CatalogEntry.BY_CREATION_TIME);
+        leaving.sort(CatalogEntry.BY_CREATION_TIME);
         return new Catalog(entries, leaving, damaged);
     }
 
     static CatalogEntry decode(BackupId id, byte[] bytes) throws CorruptCatalogException {
-        String name = CATALOGUE + "/" + id + SUFFIX;
+        String name = CATALOG + "/" + id + SUFFIX;
         CatalogEntry entry = CatalogCodec.decode(name, bytes);
         if (!entry.id().equals(id.value())) {
             throw new CorruptCatalogException(name, "it is the entry for " + entry.id());
@@ -218,40 +218,40 @@ public final class Repository {
      * Of the catalogue, those whose archive lies there as large as it was: others can be neither restored nor
      * continued.
      */
-    public List<CatalogEntry> present() throws IOException {
+    public List<CatalogEntry> availableEntries() throws IOException {
         Map<String, Long> sizes = new HashMap<>();
         storage.list("").forEach(item -> sizes.put(item.name(), item.sizeBytes()));
-        return catalogue().entries().stream()
+        return catalog().entries().stream()
                 .filter(entry -> Long.valueOf(entry.sizeBytes()).equals(sizes.get(entry.archive())))
                 .toList();
     }
 
     /** Those that were read back, with all that they continue; oldest first. */
-    public List<CatalogEntry> proven() throws IOException {
-        List<CatalogEntry> present = present();
-        BackupChains chains = BackupChains.of(present);
-        return present.stream()
+    public List<CatalogEntry> verifiedEntries() throws IOException {
+        List<CatalogEntry> availableEntries = availableEntries();
+        BackupChains chains = BackupChains.of(availableEntries);
+        return availableEntries.stream()
                 .filter(entry -> chains.chain(entry.id())
-                        .filter(chain -> chain.unverified().isEmpty())
+                        .filter(chain -> chain.firstUnverified().isEmpty())
                         .isPresent())
                 .toList();
     }
 
     /** Why a backup cannot be restored, by its id; without those that can. */
-    public Map<String, String> flaws() throws IOException {
-        BackupChains chains = BackupChains.of(present());
-        Map<String, String> flaws = new TreeMap<>();
-        for (CatalogEntry entry : catalogue().entries()) {
+    public Map<String, String> problems() throws IOException {
+        BackupChains chains = BackupChains.of(availableEntries());
+        Map<String, String> problems = new TreeMap<>();
+        for (CatalogEntry entry : catalog().entries()) {
             if (chains.chain(entry.id()).isEmpty()) {
-                flaws.put(entry.id(), chains.flaw(entry.id()).orElse("its archive is missing or was changed"));
+                problems.put(entry.id(), chains.problem(entry.id()).orElse("its archive is missing or was changed"));
             }
         }
-        return flaws;
+        return problems;
     }
 
     /** What the catalogue has of one cluster, oldest first. */
     public List<CatalogEntry> ofCluster(String clusterId) throws IOException {
-        return catalogue().entries().stream()
+        return catalog().entries().stream()
                 .filter(entry -> entry.clusterId().equals(clusterId))
                 .toList();
     }
@@ -261,29 +261,29 @@ public final class Repository {
      * @throws CtlException when there is none, or more than one that begins like this
      */
     public CatalogEntry require(String id) throws IOException {
-        Catalog catalogue = catalogue();
+        Catalog catalog = catalog();
         if (id.equals(LATEST)) {
-            return catalogue
-                    .latest()
+            return catalog.latest()
                     .orElseThrow(() -> new CtlException(ExitCode.NOT_FOUND, location() + " has no backups"));
         }
-        String begins = BackupId.ofArchive(id).map(BackupId::value).orElse(id);
-        List<CatalogEntry> found = Stream.concat(catalogue.entries().stream(), catalogue.leaving().stream())
-                .filter(entry -> entry.id().startsWith(begins))
+        String prefix = BackupId.ofArchive(id).map(BackupId::value).orElse(id);
+        List<CatalogEntry> matches = Stream.concat(catalog.entries().stream(), catalog.leaving().stream())
+                .filter(entry -> entry.id().startsWith(prefix))
                 .toList();
-        Optional<CatalogEntry> exactly =
-                found.stream().filter(entry -> entry.id().equals(begins)).findFirst();
-        if (exactly.isEmpty() && found.size() != 1) {
+        Optional<CatalogEntry> exactMatch =
+                matches.stream().filter(entry -> entry.id().equals(prefix)).findFirst();
+        if (exactMatch.isEmpty() && matches.size() != 1) {
             String list = "raftkvctl backup list --repo " + location();
-            throw found.isEmpty()
+            throw matches.isEmpty()
                     ? new CtlException(ExitCode.NOT_FOUND, location() + " has no backup " + id, list)
                     : new CtlException(
                             ExitCode.USAGE,
-                            found.size() + " backup IDs begin with " + id + ", such as "
-                                    + found.get(0).id() + " and " + found.get(1).id(),
+                            matches.size() + " backup IDs begin with " + id + ", such as "
+                                    + matches.get(0).id() + " and "
+                                    + matches.get(1).id(),
                             list);
         }
-        return exactly.orElseGet(() -> found.get(0));
+        return exactMatch.orElseGet(() -> matches.get(0));
     }
 
     /** The newest backup of one cluster. */
@@ -299,8 +299,8 @@ public final class Repository {
     }
 
     /** For people: where the archive is. */
-    public String whereabouts(CatalogEntry entry) {
-        return storage.whereabouts(entry.archive());
+    public String displayLocation(CatalogEntry entry) {
+        return storage.displayLocation(entry.archive());
     }
 
     /** The archive as a file on this machine, which is there until {@link #release}, or as long as this process. */
@@ -309,8 +309,8 @@ public final class Repository {
     }
 
     /** Where {@link #file} has it, without bringing it here. */
-    public Path place(CatalogEntry entry) throws IOException {
-        return storage.place(entry.archive());
+    public Path localPath(CatalogEntry entry) throws IOException {
+        return storage.localPath(entry.archive());
     }
 
     /** Its file is not read any more. */
@@ -325,11 +325,11 @@ public final class Repository {
      * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it alone, or the schedule's last run still
      *     does
      */
-    public RepositoryLock lockToAdd(String operation, Optional<String> schedule, Consumer<String> takenOver)
+    public RepositoryLock lockToAdd(String operation, Optional<String> schedule, Consumer<String> onTakeover)
             throws IOException {
         RepositoryLockHolder holder = RepositoryLockHolder.ofThisProcess(operation, false, Instant.now());
-        return RepositoryLock.take(
-                storage, times, schedule.map(holder::ofSchedule).orElse(holder), takenOver);
+        return RepositoryLock.acquire(
+                storage, times, schedule.map(holder::ofSchedule).orElse(holder), onTakeover);
     }
 
     /**
@@ -338,8 +338,9 @@ public final class Repository {
      */
     public void renewMarker(Consumer<String> repaired) throws IOException {
         Optional<ObjectRetention> retention = storage.retention();
-        for (byte[] bytes :
-                retention.isEmpty() ? List.<byte[]>of() : retention.get().replaced(RepositoryMarker.FILE_NAME)) {
+        for (byte[] bytes : retention.isEmpty()
+                ? List.<byte[]>of()
+                : retention.get().previousVersions(RepositoryMarker.FILE_NAME)) {
             RepositoryMarker kept;
             try {
                 kept = RepositoryMarker.decode(storage, bytes);
@@ -369,8 +370,8 @@ public final class Repository {
      *
      * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it alone
      */
-    public RepositoryLock lockShared(String operation, Consumer<String> takenOver) throws IOException {
-        return lockOnFullDisk(operation, false, takenOver);
+    public RepositoryLock lockShared(String operation, Consumer<String> onTakeover) throws IOException {
+        return lockOnFullDisk(operation, false, onTakeover);
     }
 
     /**
@@ -378,34 +379,34 @@ public final class Repository {
      *
      * @throws CtlException {@link ExitCode#LOCKED} while somebody works on it
      */
-    public RepositoryLock lockAlone(String operation, Consumer<String> takenOver) throws IOException {
-        return lockOnFullDisk(operation, true, takenOver);
+    public RepositoryLock lockExclusive(String operation, Consumer<String> onTakeover) throws IOException {
+        return lockOnFullDisk(operation, true, onTakeover);
     }
 
-    private RepositoryLock lockOnFullDisk(String operation, boolean exclusive, Consumer<String> takenOver)
+    private RepositoryLock lockOnFullDisk(String operation, boolean exclusive, Consumer<String> onTakeover)
             throws IOException {
         try {
-            return lock(operation, exclusive, takenOver);
+            return lock(operation, exclusive, onTakeover);
         } catch (IOException e) {
             RepositorySpaceReserve spare = new RepositorySpaceReserve(storage);
-            boolean full = !(e instanceof RemoteStorageException place) || place.exitCode() == ExitCode.NO_ROOM;
-            if (!full || !spare.giveUp()) {
+            boolean full = !(e instanceof RemoteStorageException localPath) || localPath.exitCode() == ExitCode.NO_ROOM;
+            if (!full || !spare.release()) {
                 throw e;
             }
             try {
-                RepositoryLock lock = lock(operation, exclusive, takenOver);
-                lock.afterwards(spare::keep);
+                RepositoryLock lock = lock(operation, exclusive, onTakeover);
+                lock.onRelease(spare::reserve);
                 return lock;
-            } catch (IOException | RuntimeException still) {
-                spare.keep();
-                throw still;
+            } catch (IOException | RuntimeException retryFailure) {
+                spare.reserve();
+                throw retryFailure;
             }
         }
     }
 
-    private RepositoryLock lock(String operation, boolean exclusive, Consumer<String> takenOver) throws IOException {
-        return RepositoryLock.take(
-                storage, times, RepositoryLockHolder.ofThisProcess(operation, exclusive, Instant.now()), takenOver);
+    private RepositoryLock lock(String operation, boolean exclusive, Consumer<String> onTakeover) throws IOException {
+        return RepositoryLock.acquire(
+                storage, times, RepositoryLockHolder.ofThisProcess(operation, exclusive, Instant.now()), onTakeover);
     }
 
     /** Everybody who has a lock now, judged by the clock of this machine. */
@@ -414,29 +415,29 @@ public final class Repository {
     }
 
     /** Removes a lock whoever has it, and finds out when it is gone already. */
-    public boolean removeLock(RepositoryLockFile held) throws IOException {
-        return storage.revoke(held.name());
+    public boolean removeLock(RepositoryLockFile repositoryLockFile) throws IOException {
+        return storage.revoke(repositoryLockFile.name());
     }
 
     /** How long nobody can delete a backup; empty if they are not locked, as in a copy of the repository on a disk. */
     public Optional<Duration> lockFor() {
-        return storage.retention().flatMap(able -> marker.lockFor());
+        return storage.retention().flatMap(retention -> marker.lockFor());
     }
 
     /**
      * Locks all that a restore of this backup needs, from now on for as long as each backup of this repository is. Does
      * nothing if it has no such backup, or no locks.
      */
-    void lockDown(String id) throws IOException {
+    void applyObjectLock(String id) throws IOException {
         if (lockFor().isEmpty()) {
             return;
         }
         List<String> needed = new ArrayList<>(List.of(RepositoryMarker.FILE_NAME));
-        BackupChains.of(present())
+        BackupChains.of(availableEntries())
                 .chain(id)
                 .ifPresent(chain -> chain.archives().forEach(entry -> {
                     needed.add(entry.archive());
-                    needed.add(CATALOGUE + "/" + entry.id() + SUFFIX);
+                    needed.add(CATALOG + "/" + entry.id() + SUFFIX);
                 }));
         lock(needed);
     }
@@ -465,9 +466,9 @@ public final class Repository {
     }
 
     /** Claims an id, and a place to write the archive to. */
-    public IncomingBackup begin(RepositoryLock lock, Instant begun, boolean encrypted, Optional<String> parent)
+    public IncomingBackup begin(RepositoryLock lock, Instant startedAt, boolean encrypted, Optional<String> parent)
             throws IOException {
-        return IncomingBackup.begin(this, lock, begun, encrypted, parent);
+        return IncomingBackup.begin(this, lock, startedAt, encrypted, parent);
     }
 
     /** Begins the copy of a backup that another repository has. */
@@ -476,29 +477,29 @@ public final class Repository {
     }
 
     /** Clears away what makers left behind that are gone. */
-    public List<BackupId> sweep(RepositoryLock lock) throws IOException {
-        return IncomingBackup.sweep(this, lock);
+    public List<BackupId> cleanUpAbandoned(RepositoryLock lock) throws IOException {
+        return IncomingBackup.cleanUpAbandoned(this, lock);
     }
 
     /** Writes what was found out about an archive into its entry, as it stands now. */
-    public CatalogEntry record(RepositoryLock lock, String id, BackupCheckResult outcome) throws IOException {
+    public CatalogEntry record(RepositoryLock lock, String id, BackupCheckResult backupCheckResult) throws IOException {
         lock.requireHeld();
         CatalogEntry entry = require(id);
-        boolean drill = outcome.proof() == VerificationLevel.RESTORED;
+        boolean drill = backupCheckResult.proof() == VerificationLevel.RESTORED;
         if (drill) {
             storage.put(
                     LAST_DRILLS,
                     lastDrills()
-                            .with(entry.clusterId(), new RecordedDrill(id, outcome))
+                            .with(entry.clusterId(), new RecordedDrill(id, backupCheckResult))
                             .encode());
         }
-        CatalogEntry changed = drill ? entry.withDrill(outcome) : entry.withVerification(outcome);
+        CatalogEntry changed = drill ? entry.withDrill(backupCheckResult) : entry.withVerification(backupCheckResult);
         put(changed);
         return changed;
     }
 
     void put(CatalogEntry entry) throws IOException {
-        storage.put(CATALOGUE + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
+        storage.put(CATALOG + "/" + entry.id() + SUFFIX, CatalogCodec.encode(entry));
     }
 
     /**
@@ -511,7 +512,7 @@ public final class Repository {
         }
         lock.requireHeld();
         storage.delete(entry.archive());
-        storage.delete(CATALOGUE + "/" + entry.id() + SUFFIX);
+        storage.delete(CATALOG + "/" + entry.id() + SUFFIX);
     }
 
     /** How the last run that made a backup here ended. */
@@ -523,7 +524,7 @@ public final class Repository {
     /** Also of backups that are gone. */
     public LastDrills lastDrills() throws IOException {
         LastDrills drills = storage.read(LAST_DRILLS).map(LastDrills::decode).orElse(LastDrills.NONE);
-        for (CatalogEntry entry : catalogue().entries()) {
+        for (CatalogEntry entry : catalog().entries()) {
             if (entry.drill() != null) {
                 drills = drills.with(entry.clusterId(), new RecordedDrill(entry.id(), entry.drill()));
             }

@@ -16,9 +16,9 @@ import java.util.function.BinaryOperator;
 
 /** Compares the catalogue with the archives. Reads names, sizes and entries, but no archive. */
 public final class RepositoryCheck {
-    private static final Set<String> OURS = Set.of(
+    private static final Set<String> REPOSITORY_FILES = Set.of(
             RepositoryMarker.FILE_NAME,
-            Repository.CATALOGUE,
+            Repository.CATALOG,
             Repository.LAST_RUN,
             Repository.LAST_DRILLS,
             RepositorySpaceReserve.FILE,
@@ -37,125 +37,126 @@ public final class RepositoryCheck {
      * and of an archive that is not in it the mark before the entry, in the order in which their maker lets go of them.
      */
     public List<RepositoryIssue> run() throws IOException {
-        List<RepositoryIssue> found = new ArrayList<>();
-        Catalog catalogue = repository.catalogue();
-        Map<String, StorageItem> archives = archives(found);
-        leftovers(found);
+        List<RepositoryIssue> issues = new ArrayList<>();
+        Catalog catalog = repository.catalog();
+        Map<String, StorageItem> archives = archives(issues);
+        checkLeftovers(issues);
         Set<String> known = new HashSet<>();
-        catalogue.entries().forEach(entry -> known.add(entry.id()));
-        catalogue.entries().forEach(entry -> judge(entry, archives.remove(entry.id()), known, found));
-        unlocked(catalogue.entries(), found);
-        for (CatalogEntry leaving : catalogue.leaving()) {
+        catalog.entries().forEach(entry -> known.add(entry.id()));
+        catalog.entries().forEach(entry -> checkEntry(entry, archives.remove(entry.id()), known, issues));
+        checkObjectLocks(catalog.entries(), issues);
+        for (CatalogEntry leaving : catalog.leaving()) {
             archives.remove(leaving.id());
-            found.add(new RepositoryIssue(RepositoryIssueKind.DELETION_UNFINISHED, leaving.id()));
+            issues.add(new RepositoryIssue(RepositoryIssueKind.DELETION_UNFINISHED, leaving.id()));
         }
-        foreignInCatalogue(found);
-        for (CorruptCatalogException damaged : catalogue.damaged()) {
+        checkForeignCatalogFiles(issues);
+        for (CorruptCatalogException damaged : catalog.damaged()) {
             String id = idOf(damaged);
             archives.remove(id);
-            found.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_DAMAGED, id));
+            issues.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_DAMAGED, id));
         }
         for (String id : archives.keySet().stream().sorted().toList()) {
-            if (!isBeingMade(id) && !isPublishedOnly(id) && !hasEntry(id)) {
-                found.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_MISSING, id));
+            if (!isInProgress(id) && !hasPendingEntry(id) && !hasEntry(id)) {
+                issues.add(new RepositoryIssue(RepositoryIssueKind.ENTRY_MISSING, id));
             }
         }
-        return found;
+        return issues;
     }
 
     /**
      * A backup is locked once it is in the catalogue, and anew with each one that continues it. As long as it has its mark,
      * somebody still has to do that: its maker, or the next one after a dead maker.
      */
-    private void unlocked(List<CatalogEntry> entries, List<RepositoryIssue> found) throws IOException {
+    private void checkObjectLocks(List<CatalogEntry> entries, List<RepositoryIssue> issues) throws IOException {
         Optional<Duration> lockFor = repository.lockFor();
         if (lockFor.isEmpty()) {
             return;
         }
         BackupChains chains = BackupChains.of(entries);
-        List<String> marked = IncomingBackup.marks(repository, Instant.now()).stream()
+        List<String> marked = IncomingBackup.listMarkers(repository, Instant.now()).stream()
                 .map(mark -> mark.id().value())
                 .toList();
-        Map<CatalogEntry, Instant> wanted = new LinkedHashMap<>();
+        Map<CatalogEntry, Instant> requiredUntil = new LinkedHashMap<>();
         for (CatalogEntry entry : entries) {
-            Instant until = entry.backupId().begun().plus(lockFor.get());
+            Instant until = entry.backupId().startedAt().plus(lockFor.get());
             if (until.isAfter(Instant.now()) && !marked.contains(entry.id())) {
                 chains.chain(entry.id())
                         .ifPresent(chain -> chain.archives()
-                                .forEach(each ->
-                                        wanted.merge(each, until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
+                                .forEach(each -> requiredUntil.merge(
+                                        each, until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
             }
         }
-        Map<String, Instant> locked = repository.lockedUntil(wanted.keySet());
-        wanted.forEach((entry, until) -> {
+        Map<String, Instant> locked = repository.lockedUntil(requiredUntil.keySet());
+        requiredUntil.forEach((entry, until) -> {
             if (locked.getOrDefault(entry.id(), Instant.MIN).isBefore(until)) {
-                found.add(new RepositoryIssue(RepositoryIssueKind.UNLOCKED, entry.id()));
+                issues.add(new RepositoryIssue(RepositoryIssueKind.UNLOCKED, entry.id()));
             }
         });
     }
 
-    private boolean isBeingMade(String id) throws IOException {
-        return IncomingBackup.marks(repository, Instant.now()).stream()
+    private boolean isInProgress(String id) throws IOException {
+        return IncomingBackup.listMarkers(repository, Instant.now()).stream()
                 .anyMatch(mark -> mark.id().value().equals(id) && !mark.stale());
     }
 
     /** Already found, as a leftover: the next backup puts its entry into the catalogue. */
-    private boolean isPublishedOnly(String id) throws IOException {
-        return IncomingBackup.published(repository, new BackupId(id)).isPresent();
+    private boolean hasPendingEntry(String id) throws IOException {
+        return IncomingBackup.pendingEntry(repository, new BackupId(id)).isPresent();
     }
 
     private boolean hasEntry(String id) throws IOException {
         return repository
                 .storage()
-                .read(Repository.CATALOGUE + "/" + id + Repository.SUFFIX)
+                .read(Repository.CATALOG + "/" + id + Repository.SUFFIX)
                 .isPresent();
     }
 
     private static String idOf(CorruptCatalogException damaged) {
-        String name = damaged.getMessage().substring(Repository.CATALOGUE.length() + 1);
+        String name = damaged.getMessage().substring(Repository.CATALOG.length() + 1);
         return name.substring(0, name.indexOf(Repository.SUFFIX));
     }
 
-    private Map<String, StorageItem> archives(List<RepositoryIssue> found) throws IOException {
+    private Map<String, StorageItem> archives(List<RepositoryIssue> issues) throws IOException {
         Map<String, StorageItem> archives = new HashMap<>();
         for (StorageItem item : repository.storage().list("")) {
             Optional<BackupId> id = item.directory() ? Optional.empty() : BackupId.ofArchive(item.name());
             if (id.isPresent()) {
                 archives.put(id.get().value(), item);
-            } else if (!OURS.contains(item.name()) && !DirectoryStorage.isTemporary(item.name())) {
-                found.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, item.name()));
+            } else if (!REPOSITORY_FILES.contains(item.name()) && !DirectoryStorage.isTemporary(item.name())) {
+                issues.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, item.name()));
             }
         }
         return archives;
     }
 
-    private void foreignInCatalogue(List<RepositoryIssue> found) throws IOException {
-        for (StorageItem item : repository.storage().list(Repository.CATALOGUE)) {
+    private void checkForeignCatalogFiles(List<RepositoryIssue> issues) throws IOException {
+        for (StorageItem item : repository.storage().list(Repository.CATALOG)) {
             if (Repository.entryId(item.name()).isEmpty() && !DirectoryStorage.isTemporary(item.name())) {
-                found.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, Repository.CATALOGUE + "/" + item.name()));
+                issues.add(new RepositoryIssue(RepositoryIssueKind.FOREIGN, Repository.CATALOG + "/" + item.name()));
             }
         }
     }
 
-    private void leftovers(List<RepositoryIssue> found) throws IOException {
-        for (IncomingBackupMarker mark : IncomingBackup.marks(repository, Instant.now())) {
+    private void checkLeftovers(List<RepositoryIssue> issues) throws IOException {
+        for (IncomingBackupMarker mark : IncomingBackup.listMarkers(repository, Instant.now())) {
             if (mark.stale()) {
-                found.add(new RepositoryIssue(
+                issues.add(new RepositoryIssue(
                         RepositoryIssueKind.LEFTOVER, mark.id().value()));
             }
         }
     }
 
-    private static void judge(CatalogEntry entry, StorageItem archive, Set<String> known, List<RepositoryIssue> found) {
+    private static void checkEntry(
+            CatalogEntry entry, StorageItem archive, Set<String> known, List<RepositoryIssue> issues) {
         if (archive == null || !archive.name().equals(entry.archive())) {
-            found.add(new RepositoryIssue(RepositoryIssueKind.ARCHIVE_MISSING, entry.id()));
+            issues.add(new RepositoryIssue(RepositoryIssueKind.ARCHIVE_MISSING, entry.id()));
         } else if (archive.sizeBytes() != entry.sizeBytes()) {
-            found.add(new RepositoryIssue(RepositoryIssueKind.SIZE_DIFFERS, entry.id()));
+            issues.add(new RepositoryIssue(RepositoryIssueKind.SIZE_DIFFERS, entry.id()));
         } else if (entry.verification() != null && !entry.verification().good()) {
-            found.add(new RepositoryIssue(RepositoryIssueKind.KNOWN_BAD, entry.id()));
+            issues.add(new RepositoryIssue(RepositoryIssueKind.KNOWN_BAD, entry.id()));
         }
-        if (entry.continues().filter(parent -> !known.contains(parent)).isPresent()) {
-            found.add(new RepositoryIssue(RepositoryIssueKind.PARENT_MISSING, entry.id()));
+        if (entry.parentId().filter(parent -> !known.contains(parent)).isPresent()) {
+            issues.add(new RepositoryIssue(RepositoryIssueKind.PARENT_MISSING, entry.id()));
         }
     }
 }

@@ -25,22 +25,22 @@ public record RepositoryIdentity(String name, RepositoryAddress address, boolean
     private static final int DIGITS = 8;
 
     public RepositoryIdentity {
-        Check.argument(isName(name), "'%s' is not a valid name for a repository", name);
+        Check.argument(isValidName(name), "'%s' is not a valid name for a repository", name);
         address = address.absolute();
     }
 
     /** Whether a file can be called so. */
-    public static boolean isName(String text) {
+    public static boolean isValidName(String text) {
         return text.matches("[A-Za-z0-9][A-Za-z0-9._-]*");
     }
 
     /** What {@code --repo} takes for it. */
-    public String given() {
+    public String repoArgument() {
         return named ? name : address.text();
     }
 
     /** A comment that the file contains; its format is understood by systemd, cron and node_exporter. */
-    public String line() {
+    public String commentLine() {
         return "# Repository" + (named ? " " + name : "") + ": "
                 + address.text().replaceAll("\\p{Cntrl}", "?") + "\n";
     }
@@ -49,13 +49,13 @@ public record RepositoryIdentity(String name, RepositoryAddress address, boolean
      * @param name that the file has
      * @return empty for a file that does not say it, as those of version 1.0.0
      */
-    public static Optional<RepositoryIdentity> in(String file, String name) {
-        Matcher line = LINE.matcher(file);
-        return line.find()
+    public static Optional<RepositoryIdentity> parse(String file, String name) {
+        Matcher commentLine = LINE.matcher(file);
+        return commentLine.find()
                 ? Optional.of(new RepositoryIdentity(
-                        line.group(1) == null ? name : line.group(1),
-                        new RepositoryAddress(line.group(2)),
-                        line.group(1) != null))
+                        commentLine.group(1) == null ? name : commentLine.group(1),
+                        new RepositoryAddress(commentLine.group(2)),
+                        commentLine.group(1) != null))
                 : Optional.empty();
     }
 
@@ -74,7 +74,7 @@ public record RepositoryIdentity(String name, RepositoryAddress address, boolean
     }
 
     /** For its files where another repository already uses the plain name. */
-    public String longerName() {
+    public String uniqueName() {
         byte[] own = address.key().getBytes(StandardCharsets.UTF_8);
         return name + "-" + UUID.nameUUIDFromBytes(own).toString().substring(0, DIGITS);
     }

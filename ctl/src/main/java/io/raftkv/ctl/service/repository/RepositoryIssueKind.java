@@ -14,11 +14,11 @@ public enum RepositoryIssueKind {
     FOREIGN(false, "this file does not belong to the repository; ignored");
 
     private final boolean problem;
-    private final String words;
+    private final String description;
 
-    RepositoryIssueKind(boolean problem, String words) {
+    RepositoryIssueKind(boolean problem, String description) {
         this.problem = problem;
-        this.words = words;
+        this.description = description;
     }
 
     /** Whether somebody has to act on it, or it is only good to know. */
@@ -26,7 +26,7 @@ public enum RepositoryIssueKind {
         return problem;
     }
 
-    public String words() {
-        return words;
+    public String description() {
+        return description;
     }
 }

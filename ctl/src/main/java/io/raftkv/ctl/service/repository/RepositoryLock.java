@@ -35,11 +35,11 @@ public final class RepositoryLock implements AutoCloseable {
     private final RepositoryLockTiming times;
     private final RepositoryLockHolder holder;
     private final String name;
-    private final Map<String, byte[]> kept = new ConcurrentHashMap<>();
+    private final Map<String, byte[]> heartbeatFiles = new ConcurrentHashMap<>();
     private final ScheduledExecutorService heartbeat;
-    private volatile long provenNanos = System.nanoTime();
+    private volatile long lastRefreshNanos = System.nanoTime();
     private volatile boolean lost;
-    private Runnable afterwards = () -> {};
+    private Runnable onRelease = () -> {};
 
     private RepositoryLock(
             RepositoryStorage storage, RepositoryLockTiming times, RepositoryLockHolder holder, String name) {
@@ -47,64 +47,64 @@ public final class RepositoryLock implements AutoCloseable {
         this.times = times;
         this.holder = holder;
         this.name = name;
-        this.kept.put(name, holder.encode());
-        this.heartbeat = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("repository-lock"));
+        this.heartbeatFiles.put(name, holder.encode());
+        this.heartbeat = Executors.newSingleThreadScheduledExecutor(DaemonThreads.factory("repository-lock"));
     }
 
     /**
-     * @param takenOver hears of locks that counted for nothing and were removed
+     * @param onTakeover hears of locks that counted for nothing and were removed
      * @throws CtlException {@link ExitCode#LOCKED} while somebody is in the way
      */
-    static RepositoryLock take(
+    static RepositoryLock acquire(
             RepositoryStorage storage,
             RepositoryLockTiming times,
             RepositoryLockHolder holder,
-            Consumer<String> takenOver)
+            Consumer<String> onTakeover)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             String name = DIRECTORY + "/" + UUID.randomUUID() + SUFFIX;
             storage.create(name, holder.encode());
-            Optional<RepositoryLockFile> inTheWay;
+            Optional<RepositoryLockFile> conflictingLock;
             try {
-                inTheWay = inTheWay(storage, times, holder, name, takenOver);
+                conflictingLock = conflictingLock(storage, times, holder, name, onTakeover);
             } catch (IOException | RuntimeException e) {
                 storage.delete(name);
                 throw e;
             }
-            if (inTheWay.isEmpty()) {
+            if (conflictingLock.isEmpty()) {
                 RepositoryLock lock = new RepositoryLock(storage, times, holder, name);
-                lock.beat();
+                lock.startHeartbeat();
                 return lock;
             }
             storage.delete(name);
             if (attempt == ATTEMPTS_MAX) {
-                throw locked(storage, inTheWay.get());
+                throw locked(storage, conflictingLock.get());
             }
             backOff();
         }
     }
 
-    private static Optional<RepositoryLockFile> inTheWay(
+    private static Optional<RepositoryLockFile> conflictingLock(
             RepositoryStorage storage,
             RepositoryLockTiming times,
             RepositoryLockHolder holder,
-            String own,
-            Consumer<String> takenOver)
+            String ownName,
+            Consumer<String> onTakeover)
             throws IOException {
-        Instant now = modified(storage, own);
-        Optional<RepositoryLockFile> found = Optional.empty();
+        Instant now = modified(storage, ownName);
+        Optional<RepositoryLockFile> conflict = Optional.empty();
         for (RepositoryLockFile other : holders(storage, times, now)) {
-            if (other.name().equals(own)) {
+            if (other.name().equals(ownName)) {
                 continue;
             }
             if (other.stale()) {
                 storage.revoke(other.name());
-                takenOver.accept("removed a stale lock: " + other.holder().words(Instant.now()));
-            } else if (holder.excludes(other.holder())) {
-                found = Optional.of(other);
+                onTakeover.accept("removed a stale lock: " + other.holder().describe(Instant.now()));
+            } else if (holder.conflictsWith(other.holder())) {
+                conflict = Optional.of(other);
             }
         }
-        return found;
+        return conflict;
     }
 
     /** The time of the place: that of the file which was just written. */
@@ -154,7 +154,7 @@ public final class RepositoryLock implements AutoCloseable {
     private static CtlException locked(RepositoryStorage storage, RepositoryLockFile other) {
         return new CtlException(
                 ExitCode.LOCKED,
-                storage.location() + " is in use: " + other.holder().words(Instant.now()),
+                storage.location() + " is in use: " + other.holder().describe(Instant.now()),
                 "wait for that operation to finish; if its process is no longer running: raftkvctl repo"
                         + " unlock --repo " + storage.location());
     }
@@ -168,37 +168,37 @@ public final class RepositoryLock implements AutoCloseable {
         }
     }
 
-    private void beat() {
+    private void startHeartbeat() {
         long pause = times.heartbeat().toMillis();
-        heartbeat.scheduleWithFixedDelay(this::sign, pause, pause, TimeUnit.MILLISECONDS);
+        heartbeat.scheduleWithFixedDelay(this::sendHeartbeat, pause, pause, TimeUnit.MILLISECONDS);
     }
 
     /** If the storage does not answer, the next heartbeat tries again; a lock file that is gone is not made again. */
-    private void sign() {
+    private void sendHeartbeat() {
         try {
             refresh();
-        } catch (IOException triedAgainNextBeat) {
+        } catch (IOException ignored) {
             // What matters is asked again in requireHeld, with the time that went by.
         }
     }
 
     private synchronized void refresh() throws IOException {
         long started = System.nanoTime();
-        for (Map.Entry<String, byte[]> each : kept.entrySet()) {
+        for (Map.Entry<String, byte[]> each : heartbeatFiles.entrySet()) {
             if (!storage.refresh(each.getKey(), each.getValue())) {
                 lost = true;
             }
         }
-        provenNanos = started;
+        lastRefreshNanos = started;
     }
 
     /** From now on kept alive with the lock, and lost with it: whoever removes one has given up this process. */
     void keepAlive(String file, byte[] content) {
-        kept.put(file, content);
+        heartbeatFiles.put(file, content);
     }
 
-    synchronized void letGo(String file) {
-        kept.remove(file);
+    synchronized void stopKeepAlive(String file) {
+        heartbeatFiles.remove(file);
     }
 
     RepositoryLockHolder holder() {
@@ -206,8 +206,8 @@ public final class RepositoryLock implements AutoCloseable {
     }
 
     /** Done once this lock is released. */
-    void afterwards(Runnable last) {
-        afterwards = last;
+    void onRelease(Runnable action) {
+        onRelease = action;
     }
 
     /** The time of the place, as of now. */
@@ -236,16 +236,16 @@ public final class RepositoryLock implements AutoCloseable {
     }
 
     private boolean isTrusted() {
-        return System.nanoTime() - provenNanos < times.trust().toNanos();
+        return System.nanoTime() - lastRefreshNanos < times.validity().toNanos();
     }
 
     @Override
     public void close() throws IOException {
         heartbeat.shutdownNow();
         synchronized (this) {
-            kept.clear();
+            heartbeatFiles.clear();
         }
         storage.delete(name);
-        afterwards.run();
+        onRelease.run();
     }
 }

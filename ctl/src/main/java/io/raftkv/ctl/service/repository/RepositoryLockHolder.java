@@ -54,24 +54,24 @@ public record RepositoryLockHolder(
                 operation, exclusive, user, host, process, pidNamespace, sinceMillis, name, subject, parent);
     }
 
-    RepositoryLockHolder making(BackupId id, String continued) {
+    RepositoryLockHolder forBackup(BackupId id, String parentId) {
         return new RepositoryLockHolder(
-                operation, exclusive, user, host, process, pidNamespace, sinceMillis, schedule, id.value(), continued);
+                operation, exclusive, user, host, process, pidNamespace, sinceMillis, schedule, id.value(), parentId);
     }
 
     /**
      * Whether the two exclude each other. A machine never runs the same schedule twice at once, however long a run
      * takes.
      */
-    boolean excludes(RepositoryLockHolder other) {
+    boolean conflictsWith(RepositoryLockHolder other) {
         boolean sameRun = schedule != null && schedule.equals(other.schedule) && host.equals(other.host);
-        return exclusive || other.exclusive || sameRun && !endedWithItsMachine(other);
+        return exclusive || other.exclusive || sameRun && !hasDifferentBootId(other);
     }
 
     /**
      * A process of another boot is gone, though its lock looks held until it expires; or it is on another machine.
      */
-    private boolean endedWithItsMachine(RepositoryLockHolder other) {
+    private boolean hasDifferentBootId(RepositoryLockHolder other) {
         return process != null && other.process != null && !Objects.equals(process.bootId(), other.process.bootId());
     }
 
@@ -90,10 +90,10 @@ public record RepositoryLockHolder(
 
     /** Whether the process is known to be gone; not known of another machine, another boot or another container. */
     boolean isKnownDead() throws IOException {
-        boolean judgeable = process != null
+        boolean observable = process != null
                 && process.bootId().equals(ProcessIdentity.ofThisProcess().bootId())
                 && namespaceOfThisProcess().equals(pidNamespace);
-        return judgeable && process.state().isEmpty();
+        return observable && process.state().isEmpty();
     }
 
     private static String namespaceOfThisProcess() throws IOException {
@@ -101,10 +101,10 @@ public record RepositoryLockHolder(
     }
 
     /** For people: {@code backup create by root on ops1, process 4711, for 3m}. */
-    public String words(Instant now) {
+    public String describe(Instant now) {
         return operation + " by " + user + " on " + host + ", process " + (process == null ? "?" : process.pid())
                 + ", for "
-                + HumanDuration.of(
+                + HumanDuration.format(
                         Duration.between(Instant.ofEpochMilli(sinceMillis), now).abs());
     }
 }

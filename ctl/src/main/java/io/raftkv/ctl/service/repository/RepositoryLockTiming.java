@@ -22,7 +22,7 @@ public record RepositoryLockTiming(Duration expiry, Duration heartbeat) {
     }
 
     /** A holder gives up this long before the expiry: in between, nobody believes that they have the lock. */
-    Duration trust() {
+    Duration validity() {
         return expiry.dividedBy(2);
     }
 }

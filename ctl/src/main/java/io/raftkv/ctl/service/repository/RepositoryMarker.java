@@ -31,8 +31,8 @@ public record RepositoryMarker(
     /** @throws CtlException if there is none, or if its version is not known here */
     static RepositoryMarker read(RepositoryStorage storage) throws IOException {
         Optional<byte[]> bytes = storage.read(FILE_NAME);
-        if (bytes.isEmpty() && Repository.holdsBackups(storage.list(""))) {
-            throw Repository.withoutItsFile(storage);
+        if (bytes.isEmpty() && Repository.containsBackups(storage.list(""))) {
+            throw Repository.missingMarker(storage);
         }
         if (bytes.isEmpty()) {
             throw new CtlException(

@@ -14,22 +14,22 @@ record RepositorySpaceReserve(RepositoryStorage storage) {
     private static final int BYTES = 64 << 10;
 
     /** Reserves the space if there is any. */
-    void keep() {
+    void reserve() {
         byte[] content = new byte[BYTES];
         // A file system that compresses would give zeros no room.
         ThreadLocalRandom.current().nextBytes(content);
         try {
             storage.put(FILE, content);
-        } catch (IOException noRoom) {
+        } catch (IOException noSpace) {
             // Then there is none to spare; the next prune makes some.
         }
     }
 
     /** @return whether there was some */
-    boolean giveUp() {
+    boolean release() {
         try {
             return storage.delete(FILE);
-        } catch (IOException notOurs) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * A place that keeps the files of a repository, by names such as {@code catalogue/b-20261122T020001Z.json}. What a
  * method returned from is durable, and seen by everybody who asks after that. Archives are written and read as files of
  * this machine; a remote place brings them there and back. Nothing here may take longer than {@code
- * RepositoryLock.LockTimes#expiry} allows, but {@link #deliver} and {@link #file}.
+ * RepositoryLock.LockTimes#expiry} allows, but {@link #uploadStaged} and {@link #file}.
  */
 public interface RepositoryStorage {
 
@@ -20,7 +20,7 @@ public interface RepositoryStorage {
     String location();
 
     /** For people: where an archive is. */
-    default String whereabouts(String archive) {
+    default String displayLocation(String archive) {
         return location() + "/" + archive;
     }
 
@@ -43,10 +43,10 @@ public interface RepositoryStorage {
     Optional<byte[]> read(String name) throws IOException;
 
     /** The content of the small files directly in a directory, by name, as far as they are wanted. */
-    default Map<String, byte[]> readAll(String directory, Predicate<String> wanted) throws IOException {
+    default Map<String, byte[]> readAll(String directory, Predicate<String> filter) throws IOException {
         Map<String, byte[]> contents = new TreeMap<>();
         for (StorageItem item : list(directory)) {
-            if (wanted.test(item.name())) {
+            if (filter.test(item.name())) {
                 read(directory + "/" + item.name()).ifPresent(content -> contents.put(item.name(), content));
             }
         }
@@ -79,13 +79,13 @@ public interface RepositoryStorage {
     }
 
     /** Gives what others have added to the owner of the place, where this user may do that. */
-    default void unifyRights() throws IOException {}
+    default void normalizeOwnership() throws IOException {}
 
     /** A file on this machine that does not exist yet, to write an archive to before {@link #publish}. */
     Path stage(String archive) throws IOException;
 
     /** Brings what was staged to the place, and makes sure that every byte arrived. Nobody sees it there yet. */
-    default void deliver(String archive) throws IOException {}
+    default void uploadStaged(String archive) throws IOException {}
 
     /** Gives what was delivered its name. An archive that has the name is never replaced. */
     void publish(String archive) throws IOException;
@@ -97,7 +97,7 @@ public interface RepositoryStorage {
     Path file(String archive) throws IOException;
 
     /** What {@link #file} answers, without bringing the archive here. */
-    default Path place(String archive) throws IOException {
+    default Path localPath(String archive) throws IOException {
         return file(archive);
     }
 

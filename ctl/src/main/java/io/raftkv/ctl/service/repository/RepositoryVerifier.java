@@ -32,8 +32,8 @@ public final class RepositoryVerifier {
      *
      * @throws BackupInvalidException if not; the catalogue then says so
      */
-    public CatalogEntry proveBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
-        return recorded(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
+    public CatalogEntry verifyBytes(CatalogEntry entry, BackupProgress progress) throws IOException {
+        return verifyAndRecord(entry, VerificationLevel.BYTES, () -> requireSameBytes(entry, progress));
     }
 
     /**
@@ -43,9 +43,9 @@ public final class RepositoryVerifier {
      * @throws io.raftkv.backup.BackupKeyException if the key is missing or another one; the catalogue is not
      *     touched
      */
-    public CatalogEntry proveContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgress progress)
+    public CatalogEntry verifyContents(CatalogEntry entry, Optional<BackupKey> key, BackupProgress progress)
             throws IOException {
-        return recorded(entry, VerificationLevel.CONTENTS, () -> {
+        return verifyAndRecord(entry, VerificationLevel.CONTENTS, () -> {
             Path file = repository.file(entry);
             if (entry.keyId() != null) {
                 BackupVerifier.requireEncrypted(file);
@@ -64,38 +64,39 @@ public final class RepositoryVerifier {
         void run() throws IOException;
     }
 
-    private CatalogEntry recorded(CatalogEntry entry, VerificationLevel proof, Verification look) throws IOException {
+    private CatalogEntry verifyAndRecord(
+            CatalogEntry entry, VerificationLevel verificationLevel, Verification verification) throws IOException {
         try {
-            look.run();
+            verification.run();
         } catch (NoSuchFileException e) {
-            if (isThere(entry)) {
+            if (archiveExists(entry)) {
                 throw e; // something else is missing, as a directory for temporary files
             }
-            BackupInvalidException gone = new BackupInvalidException(place(entry), "it is missing");
-            record(entry, BackupCheckResult.bad(clock.millis(), proof, gone.reason()));
-            throw gone;
+            BackupInvalidException missing = new BackupInvalidException(displayPath(entry), "it is missing");
+            record(entry, BackupCheckResult.bad(clock.millis(), verificationLevel, missing.reason()));
+            throw missing;
         } catch (BackupInvalidException e) {
-            record(entry, BackupCheckResult.of(e, proof, clock.millis()));
+            record(entry, BackupCheckResult.of(e, verificationLevel, clock.millis()));
             // Nobody looks for the copy of a remote archive on this machine, which is gone when this is read.
-            throw repository.directory().isPresent() ? e : new BackupInvalidException(place(entry), e.reason());
+            throw repository.directory().isPresent() ? e : new BackupInvalidException(displayPath(entry), e.reason());
         } finally {
             repository.release(entry);
         }
-        return record(entry, BackupCheckResult.good(clock.millis(), proof));
+        return record(entry, BackupCheckResult.good(clock.millis(), verificationLevel));
     }
 
-    private boolean isThere(CatalogEntry entry) throws IOException {
+    private boolean archiveExists(CatalogEntry entry) throws IOException {
         return repository.storage().list("").stream()
                 .anyMatch(item -> item.name().equals(entry.archive()));
     }
 
-    private Path place(CatalogEntry entry) {
+    private Path displayPath(CatalogEntry entry) {
         Path name = Path.of(entry.archive());
         return repository.directory().map(here -> here.resolve(name)).orElse(name);
     }
 
-    private CatalogEntry record(CatalogEntry entry, BackupCheckResult outcome) throws IOException {
-        return repository.record(lock, entry.id(), outcome);
+    private CatalogEntry record(CatalogEntry entry, BackupCheckResult backupCheckResult) throws IOException {
+        return repository.record(lock, entry.id(), backupCheckResult);
     }
 
     private void requireSameBytes(CatalogEntry entry, BackupProgress progress) throws IOException {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class ScratchDirectory implements AutoCloseable {
     private static final String PREFIX = "raftkv-drill-";
-    private static final String LOCK = ".lock";
+    private static final String LOCK_SUFFIX = ".lock";
 
     private final Path path;
     private final Path lockFile;
@@ -40,15 +40,15 @@ public final class ScratchDirectory implements AutoCloseable {
      * @param parent that exists
      * @param cleared hears of each that was left
      */
-    public static ScratchDirectory claim(Path parent, Consumer<Path> cleared) throws IOException {
-        sweep(parent, cleared);
+    public static ScratchDirectory create(Path parent, Consumer<Path> cleared) throws IOException {
+        deleteAbandoned(parent, cleared);
         while (true) {
             String name = PREFIX
                     + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-            Path lockFile = parent.resolve(name + LOCK);
+            Path lockFile = parent.resolve(name + LOCK_SUFFIX);
             FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             // Between the two, another command may have taken it for a leftover.
-            if (isLocked(channel) && Files.exists(lockFile)) {
+            if (tryLock(channel) && Files.exists(lockFile)) {
                 Path path = Files.createDirectory(
                         parent.resolve(name),
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -58,28 +58,28 @@ public final class ScratchDirectory implements AutoCloseable {
         }
     }
 
-    private static void sweep(Path parent, Consumer<Path> cleared) throws IOException {
-        try (DirectoryStream<Path> locks = Files.newDirectoryStream(parent, PREFIX + "*" + LOCK)) {
+    private static void deleteAbandoned(Path parent, Consumer<Path> cleared) throws IOException {
+        try (DirectoryStream<Path> locks = Files.newDirectoryStream(parent, PREFIX + "*" + LOCK_SUFFIX)) {
             for (Path lockFile : locks) {
                 try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
-                    if (isLocked(channel)) {
-                        Path left = withoutLock(lockFile);
-                        cleared.accept(left);
-                        remove(left, lockFile);
+                    if (tryLock(channel)) {
+                        Path abandoned = directoryOf(lockFile);
+                        cleared.accept(abandoned);
+                        remove(abandoned, lockFile);
                     }
-                } catch (NoSuchFileException | AccessDeniedException endedOrOfSomebodyElse) {
+                } catch (NoSuchFileException | AccessDeniedException ignored) {
                     continue;
                 }
             }
         }
     }
 
-    private static Path withoutLock(Path lockFile) {
+    private static Path directoryOf(Path lockFile) {
         String name = lockFile.getFileName().toString();
-        return lockFile.resolveSibling(name.substring(0, name.length() - LOCK.length()));
+        return lockFile.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length()));
     }
 
-    private static boolean isLocked(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel) throws IOException {
         try {
             FileLock held = channel.tryLock();
             return held != null;

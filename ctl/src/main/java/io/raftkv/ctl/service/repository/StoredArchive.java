@@ -22,7 +22,7 @@ public record StoredArchive(String name, long sizeBytes, String sha256, Optional
     /** @param progress is told the bytes read so far */
     public static StoredArchive read(Path file, String name, Optional<String> keyId, LongConsumer progress)
             throws IOException {
-        MessageDigest digest = Sha256.start();
+        MessageDigest digest = Sha256.newDigest();
         long size = 0;
         try (InputStream input = ArchiveInputStream.open(file)) {
             byte[] buffer = new byte[BUFFER_BYTES];

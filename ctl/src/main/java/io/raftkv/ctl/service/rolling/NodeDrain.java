@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 public final class NodeDrain {
     private final Cluster cluster;
     private final String node;
-    private final Set<String> preferredHeirs;
+    private final Set<String> preferredSuccessors;
 
-    /** @param preferredHeirs who should lead next, when they can; of equals, the one that has run longest does */
-    public NodeDrain(Cluster cluster, String node, Set<String> preferredHeirs) {
+    /** @param preferredSuccessors who should lead next, when they can; of equals, the one that has run longest does */
+    public NodeDrain(Cluster cluster, String node, Set<String> preferredSuccessors) {
         this.cluster = cluster;
         this.node = node;
-        this.preferredHeirs = Set.copyOf(preferredHeirs);
+        this.preferredSuccessors = Set.copyOf(preferredSuccessors);
     }
 
     /**
@@ -35,36 +35,38 @@ public final class NodeDrain {
      * @throws CtlException {@link ExitCode#TIMEOUT} when requests or leadership stay; the node stays drained
      */
     public DrainResponse run(Consumer<String> listener) {
-        Deadline deadline = Deadline.in(cluster.patience().stop());
+        Deadline deadline = Deadline.in(cluster.timeouts().stop());
         while (true) {
-            Optional<String> heir = handOver(listener);
-            DrainResponse answer = cluster.node(node).drain(deadline.left(), now -> listener.accept(remaining(now)));
-            boolean away = !answer.leader().isEmpty() && !answer.leader().equals(node);
-            if (answer.status().equals(DrainResponse.DRAINED) && (away || heir.isEmpty())) {
-                return answer;
+            Optional<String> successor = transferLeadership(listener);
+            DrainResponse response =
+                    cluster.node(node).drain(deadline.remaining(), now -> listener.accept(describeRemaining(now)));
+            boolean leadershipMoved =
+                    !response.leader().isEmpty() && !response.leader().equals(node);
+            if (response.status().equals(DrainResponse.DRAINED) && (leadershipMoved || successor.isEmpty())) {
+                return response;
             }
-            listener.accept(remaining(answer));
-            if (deadline.isOver()) {
+            listener.accept(describeRemaining(response));
+            if (deadline.isExpired()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
-                        node + " is drained, but some work did not finish in time: " + remaining(answer),
+                        node + " is drained, but some work did not finish in time: " + describeRemaining(response),
                         "raftkvctl node drain " + node + " to keep waiting, or raftkvctl node undrain " + node);
             }
-            deadline.pause(cluster.patience().look());
+            deadline.pause(cluster.timeouts().look());
         }
     }
 
     /** @return who leads instead, or shall; empty when nobody else can */
-    private Optional<String> handOver(Consumer<String> listener) {
+    private Optional<String> transferLeadership(Consumer<String> listener) {
         ClusterStatus status = cluster.status();
         if (!status.leader().equals(node)) {
             return Optional.of(status.leader());
         }
-        Optional<String> heir = heir(status);
-        heir.ifPresent(next -> {
+        Optional<String> successor = successor(status);
+        successor.ifPresent(next -> {
             listener.accept("transferring leadership to " + next);
             try {
-                cluster.transfer(next);
+                cluster.transferLeadership(next);
             } catch (CtlException e) {
                 if (e.exitCode() == ExitCode.LOCKED || e.exitCode() == ExitCode.ACCESS_DENIED) {
                     throw e;
@@ -73,28 +75,28 @@ public final class NodeDrain {
                         + e.getMessage()); // the drain itself tries it again
             }
         });
-        return heir;
+        return successor;
     }
 
-    private Optional<String> heir(ClusterStatus status) {
+    private Optional<String> successor(ClusterStatus status) {
         return status.nodes().stream()
                 .filter(each -> !each.id().equals(node) && each.votes() && !each.isDraining())
                 .min(Comparator.<NodeStatus, Boolean>comparing(
                                 each -> each.state().equals("degraded"))
                         .thenComparing(each -> !each.isCaughtUp())
-                        .thenComparing(each -> !preferredHeirs.contains(each.id()))
-                        .thenComparing(NodeDrain::warmth, Comparator.reverseOrder())
+                        .thenComparing(each -> !preferredSuccessors.contains(each.id()))
+                        .thenComparing(NodeDrain::warmUpScore, Comparator.reverseOrder())
                         .thenComparing(each -> each.lag() == null ? Long.MAX_VALUE : each.lag()))
                 .map(NodeStatus::id);
     }
 
     /** A process is slow until its code is compiled. That counts only among those that keep up. */
-    private static long warmth(NodeStatus node) {
+    private static long warmUpScore(NodeStatus node) {
         return node.isCaughtUp() && node.uptimeSeconds() != null ? node.uptimeSeconds() : 0;
     }
 
     /** What is left, in figures, such as {@code 3 requests under way, node1 leads}. */
-    public static String remaining(DrainResponse drain) {
+    public static String describeRemaining(DrainResponse drain) {
         String requests = drain.inFlight() + (drain.inFlight() == 1 ? " request" : " requests") + " in progress";
         return requests + ", " + (drain.leader().isEmpty() ? "no leader" : drain.leader() + " is the leader");
     }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** One file of each node gets another text while the node is down. The text of before is kept beside it. */
 public abstract class NodeFileEdit implements NodeUpdate {
-    public static final String BEFORE = ".before";
+    public static final String ORIGINAL_SUFFIX = ".before";
 
     private final Hosts hosts;
     private final Function<String, NodeEntry> inventory;
@@ -26,11 +26,11 @@ public abstract class NodeFileEdit implements NodeUpdate {
     }
 
     /** What the text of that node's file becomes. Applied to its own result, it changes nothing. */
-    protected abstract String changed(NodeFile file, String text);
+    protected abstract String rewrite(NodeFile file, String text);
 
     /** @throws CtlException if the agent of one of these nodes would not start with its changed file as its configuration */
     public void requireValid(List<String> nodes) {
-        Parallel.each(nodes, this::problems).stream()
+        Parallel.map(nodes, this::problems).stream()
                 .flatMap(List::stream)
                 .findFirst()
                 .ifPresent(problem -> {
@@ -41,7 +41,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
     private List<String> problems(String node) {
         RemoteFile file = file(node);
         AgentInstallation agent = hosts.service(entry(node)).software();
-        return file.problemsWith(changed(begunWith(node), file.text()), file.rights(), agent).stream()
+        return file.validate(rewrite(originalFile(node), file.text()), file.permissions(), agent).stream()
                 .map(problem -> node + " would not start with this change: " + problem)
                 .toList();
     }
@@ -50,7 +50,7 @@ public abstract class NodeFileEdit implements NodeUpdate {
         return inventory.apply(node);
     }
 
-    private NodeFile begunWith(String node) {
+    private NodeFile originalFile(String node) {
         return files.stream()
                 .filter(each -> each.node().equals(node))
                 .findFirst()
@@ -58,50 +58,50 @@ public abstract class NodeFileEdit implements NodeUpdate {
     }
 
     private RemoteFile file(String node) {
-        return new RemoteFile(hosts.host(entry(node)), begunWith(node).path());
+        return new RemoteFile(hosts.host(entry(node)), originalFile(node).path());
     }
 
-    private boolean isOfBefore(String node, byte[] saved) {
-        return Sha256.of(saved).equals(begunWith(node).sha256());
-    }
-
-    @Override
-    public boolean isMade(String node) {
-        String now = file(node).text();
-        return changed(begunWith(node), now).equals(now);
+    private boolean isOriginal(String node, byte[] saved) {
+        return Sha256.of(saved).equals(originalFile(node).sha256());
     }
 
     @Override
-    public void make(String node) {
+    public boolean isApplied(String node) {
+        String current = file(node).text();
+        return rewrite(originalFile(node), current).equals(current);
+    }
+
+    @Override
+    public void apply(String node) {
         RemoteFile file = file(node);
-        byte[] now = file.bytes();
-        if (isOfBefore(node, now)) {
-            file.beside(BEFORE).write(now, file.rights());
+        byte[] current = file.bytes();
+        if (isOriginal(node, current)) {
+            file.withSuffix(ORIGINAL_SUFFIX).write(current, file.permissions());
         }
-        file.followed().write(changed(begunWith(node), file.decoded(now)), file.rights());
+        file.resolveLinks().write(rewrite(originalFile(node), file.decode(current)), file.permissions());
     }
 
     @Override
-    public boolean isTakenBack(String node) {
-        return isOfBefore(node, file(node).bytes());
+    public boolean isRolledBack(String node) {
+        return isOriginal(node, file(node).bytes());
     }
 
     @Override
-    public void takeBack(String node) {
+    public void rollBack(String node) {
         RemoteFile file = file(node);
-        byte[] before = file.beside(BEFORE).bytes();
-        if (!isOfBefore(node, before)) {
+        byte[] original = file.withSuffix(ORIGINAL_SUFFIX).bytes();
+        if (!isOriginal(node, original)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    node + ": the saved configuration in " + file.path() + BEFORE
+                    node + ": the saved configuration in " + file.path() + ORIGINAL_SUFFIX
                             + " was modified outside this operation",
                     "fix the configuration manually, then: raftkvctl node restart " + node);
         }
-        file.followed().write(before, file.rights());
+        file.resolveLinks().write(original, file.permissions());
     }
 
     /** Once nothing can be taken back any more. */
-    public void forgetBefore() {
-        files.forEach(each -> file(each.node()).beside(BEFORE).delete());
+    public void deleteOriginals() {
+        files.forEach(each -> file(each.node()).withSuffix(ORIGINAL_SUFFIX).delete());
     }
 }

@@ -8,19 +8,19 @@ import java.time.Duration;
  */
 public interface NodeUpdate {
     /** For the plan, a few words such as {@code install raftkv-agent 1.1.0}. */
-    String words(RollingUpdateTarget node);
+    String describe(RollingUpdateTarget node);
 
     /** For how long a node has to serve without trouble, and log no error, before the next one is touched. */
-    default Duration trial() {
+    default Duration observationPeriod() {
         return Duration.ofSeconds(10);
     }
 
     /** Whether a node that has it should lead rather than one that has not, however briefly it has run. */
-    default boolean favoursLeading() {
+    default boolean prefersUpdatedLeader() {
         return true;
     }
 
-    boolean isMade(String node);
+    boolean isApplied(String node);
 
     /**
      * While the node still serves: waits for what would keep it down for longer than necessary.
@@ -30,18 +30,18 @@ public interface NodeUpdate {
     default void prepare(String node) {}
 
     /** Only while the node is down. */
-    void make(String node);
+    void apply(String node);
 
     /** Whether the node has what it had before. */
-    boolean isTakenBack(String node);
+    boolean isRolledBack(String node);
 
     /** Only while the node is down. */
-    void takeBack(String node);
+    void rollBack(String node);
 
     /**
      * Looks at the node that serves again.
      *
      * @throws io.raftkv.ctl.base.output.CtlException when it does not run with what was made
      */
-    default void require(String node) {}
+    default void verify(String node) {}
 }

@@ -15,15 +15,15 @@ public final class QuorumSafetyCheck {
     private QuorumSafetyCheck() {}
 
     /** @return what speaks against it, in words */
-    public static Optional<String> refusal(ClusterStatus status, String node) {
-        Optional<NodeStatus> away = status.node(node);
-        if (away.isEmpty()) {
+    public static Optional<String> rejectionReason(ClusterStatus status, String node) {
+        Optional<NodeStatus> target = status.node(node);
+        if (target.isEmpty()) {
             return Optional.of("there is no node '" + node + "'");
         }
         if (!status.hasLeader()) {
             return Optional.of("there is no leader");
         }
-        if (!away.get().isVoter()) {
+        if (!target.get().isVoter()) {
             return Optional.empty();
         }
         Quorum quorum = new Quorum(status.voters());
@@ -31,15 +31,16 @@ public final class QuorumSafetyCheck {
         if (!quorum.isReachedBy(others)) {
             return Optional.of("without " + node + " the cluster would lose quorum: it needs " + quorum.majority()
                     + " of its " + status.voters() + (status.voters() == 1 ? " voter" : " voters") + ", and "
-                    + (others == 0 ? "none" : "only " + others) + " would be left" + missing(status, node));
+                    + (others == 0 ? "none" : "only " + others) + " would be left"
+                    + describeUnavailableVoters(status, node));
         }
-        return isAlone(status, node)
+        return hasNoSuccessor(status, node)
                 ? Optional.of("all other voters are drained: without " + node + " no node would serve clients")
                 : Optional.empty();
     }
 
     /** Who of the others does not count, and why. */
-    private static String missing(ClusterStatus status, String node) {
+    private static String describeUnavailableVoters(ClusterStatus status, String node) {
         String reasons = status.nodes().stream()
                 .filter(each -> each.isVoter() && !each.isAble() && !each.id().equals(node))
                 .map(each -> each.id() + " " + reason(each))
@@ -60,14 +61,14 @@ public final class QuorumSafetyCheck {
     /**
      * Whether what speaks against it may pass by itself: an election, or others that are only behind while many write.
      */
-    public static boolean mayPass(ClusterStatus status, String node) {
+    public static boolean isTransient(ClusterStatus status, String node) {
         Quorum quorum = new Quorum(status.voters());
         return quorum.isReachedBy(status.others(node, NodeStatus::votes))
                 && !(status.hasLeader() && quorum.isReachedBy(status.others(node, NodeStatus::isAble)));
     }
 
     /** Whether no other voter could lead in its place. */
-    public static boolean isAlone(ClusterStatus status, String node) {
+    public static boolean hasNoSuccessor(ClusterStatus status, String node) {
         return status.others(node, each -> each.isAble() && !each.isDraining()) == 0;
     }
 
@@ -78,18 +79,18 @@ public final class QuorumSafetyCheck {
      * @throws CtlException {@link ExitCode#REFUSED} when it does not pass
      */
     static void require(Cluster cluster, String node, boolean outageAccepted) {
-        cluster.patience()
-                .until(
-                        cluster.patience().agreement(),
+        cluster.timeouts()
+                .awaitCondition(
+                        cluster.timeouts().agreement(),
                         () -> {
                             ClusterStatus status = cluster.status();
-                            return refusal(status, node)
-                                    .filter(words -> !outageAccepted || !isAcceptable(status, node))
+                            return rejectionReason(status, node)
+                                    .filter(message -> !outageAccepted || !isAcceptable(status, node))
                                     .map(UnmetCondition::new);
                         },
-                        words -> {},
-                        words -> new CtlException(
-                                ExitCode.REFUSED, node + " was not changed: " + words, "raftkvctl status"));
+                        message -> {},
+                        message -> new CtlException(
+                                ExitCode.REFUSED, node + " was not changed: " + message, "raftkvctl status"));
     }
 
     /** With two voters the other one has to be there: it could not be told what became of this one otherwise. */

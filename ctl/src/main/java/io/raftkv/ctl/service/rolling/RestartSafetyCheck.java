@@ -18,11 +18,12 @@ import java.util.function.BooleanSupplier;
 
 /** What a node would lose with its process, or would find changed by somebody else when it starts again. */
 final class RestartSafetyCheck {
-    private static final Set<String> FILES_GONE = Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
+    private static final Set<String> MISSING_FILE_CODES =
+            Set.of(HealthProblem.FILES_MISSING, HealthProblem.FILES_DELETED);
     private static final String JWT_SECRET = "auth.jwt_secret";
     private static final List<String> SECRETS = List.of(JWT_SECRET, "auth.cluster_token");
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
-    private static final String SECOND = "_also";
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final String SECONDARY_SUFFIX = "_also";
 
     private RestartSafetyCheck() {}
 
@@ -30,20 +31,22 @@ final class RestartSafetyCheck {
     static void require(
             Cluster cluster, AgentClient client, BooleanSupplier hasToken, ClusterStatus status, List<String> ids) {
         List<NodeStatus> up = status.nodes().stream().filter(NodeStatus::isUp).toList();
-        List<NodeStatus> chosen =
+        List<NodeStatus> selected =
                 up.stream().filter(node -> ids.contains(node.id())).toList();
-        chosen.forEach(RestartSafetyCheck::requireFiles);
+        selected.forEach(RestartSafetyCheck::requireFiles);
         if (!hasToken.getAsBoolean()) {
             return;
         }
-        List<ConfigResponse> running = Parallel.each(up, node -> settingsOf(client, node)).stream()
+        List<ConfigResponse> running = Parallel.map(up, node -> settingsOf(client, node)).stream()
                 .flatMap(Optional::stream)
                 .toList();
-        List<ConfigResponse> closed = running.stream()
-                .filter(now -> ids.contains(now.nodeId()) && now.file() != null)
-                .filter(now -> now.value("auth.enabled").equals(Optional.of("true")))
+        List<ConfigResponse> secured = running.stream()
+                .filter(current -> ids.contains(current.nodeId()) && current.file() != null)
+                .filter(current -> current.value("auth.enabled").equals(Optional.of("true")))
                 .toList();
-        Parallel.each(closed, now -> cluster.node(now.nodeId()).software().settings(now.file()))
+        Parallel.map(
+                        secured,
+                        current -> cluster.node(current.nodeId()).software().settings(current.file()))
                 .forEach(next -> next.ifPresent(settings -> {
                     requireSecrets(settings, running);
                     requireOwnToken(client, settings);
@@ -53,15 +56,16 @@ final class RestartSafetyCheck {
     /** Empty for a node that does not tell: it may be the very one that needs a restart. */
     private static Optional<ConfigResponse> settingsOf(AgentClient client, NodeStatus node) {
         try {
-            return Optional.of(client.at(node.http()).withTimeout(ANSWER_MAX).config());
-        } catch (CtlException silent) {
+            return Optional.of(
+                    client.at(node.http()).withTimeout(RESPONSE_TIMEOUT).config());
+        } catch (CtlException unavailable) {
             return Optional.empty();
         }
     }
 
     private static void requireFiles(NodeStatus node) {
         for (HealthProblem problem : node.problems()) {
-            if (FILES_GONE.contains(problem.code())) {
+            if (MISSING_FILE_CODES.contains(problem.code())) {
                 throw new CtlException(ExitCode.REFUSED, problem.message(), problem.remedy());
             }
         }
@@ -70,9 +74,9 @@ final class RestartSafetyCheck {
     /** A node whose secret was wrong, and is put right, fits the others: that restart is let through. */
     static void requireSecrets(ConfigResponse next, List<ConfigResponse> running) {
         for (String key : SECRETS) {
-            boolean fits = running.stream()
-                    .anyMatch(node -> takes(next, key, node.value(key)) && takes(node, key, next.value(key)));
-            if (!fits) {
+            boolean compatible = running.stream()
+                    .anyMatch(node -> accepts(next, key, node.value(key)) && accepts(node, key, next.value(key)));
+            if (!compatible) {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         next.nodeId() + " would start with a different " + key
@@ -85,7 +89,7 @@ final class RestartSafetyCheck {
 
     /** The operation would lose its own access half way. */
     private static void requireOwnToken(AgentClient client, ConfigResponse next) {
-        if (next.value(JWT_SECRET + SECOND).isEmpty() && isSignedWithSecondSecret(client)) {
+        if (next.value(JWT_SECRET + SECONDARY_SUFFIX).isEmpty() && isSignedWithSecondSecret(client)) {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "your token is signed with the old secret, which " + next.nodeId() + " would no longer accept",
@@ -95,14 +99,15 @@ final class RestartSafetyCheck {
 
     private static boolean isSignedWithSecondSecret(AgentClient client) {
         try {
-            WhoAmIResponse who = client.whoAmI();
-            return who.kind().equals("jwt") && who.superseded();
-        } catch (CtlException ofAnEarlierVersion) {
+            WhoAmIResponse identity = client.whoAmI();
+            return identity.kind().equals("jwt") && identity.superseded();
+        } catch (CtlException unsupported) {
             return false;
         }
     }
 
-    private static boolean takes(ConfigResponse node, String key, Optional<String> secret) {
-        return secret.equals(node.value(key)) || secret.isPresent() && secret.equals(node.value(key + SECOND));
+    private static boolean accepts(ConfigResponse node, String key, Optional<String> secret) {
+        return secret.equals(node.value(key))
+                || secret.isPresent() && secret.equals(node.value(key + SECONDARY_SUFFIX));
     }
 }

@@ -19,29 +19,29 @@ import java.util.function.Consumer;
 final class RestartTracker {
     private final Cluster cluster;
     private final RollingUpdate change;
-    private final RollingUpdateTarget begun;
+    private final RollingUpdateTarget initial;
     private final ManagedNode node;
 
-    RestartTracker(Cluster cluster, RollingUpdate change, RollingUpdateTarget begun) {
+    RestartTracker(Cluster cluster, RollingUpdate change, RollingUpdateTarget initial) {
         this.cluster = cluster;
         this.change = change;
-        this.begun = begun;
-        this.node = cluster.node(begun.id());
+        this.initial = initial;
+        this.node = cluster.node(initial.id());
     }
 
     /**
      * A node that does not answer may run all the same, with a closed port or in one failing start after another: then
      * it has to be stopped first.
      */
-    static RollingUpdateTarget asItsServiceSays(Cluster cluster, RollingUpdateTarget seen) {
-        if (seen.bootId() != null) {
-            return seen;
+    static RollingUpdateTarget withServiceState(Cluster cluster, RollingUpdateTarget observed) {
+        if (observed.bootId() != null) {
+            return observed;
         }
         try {
-            boolean runs = !cluster.node(seen.id()).service().status().isDown();
-            return new RollingUpdateTarget(seen.id(), null, seen.voter(), seen.led(), runs);
-        } catch (HostException outOfReach) {
-            return seen; // its step says why; a plan can be shown without the host
+            boolean running = !cluster.node(observed.id()).service().status().isDown();
+            return new RollingUpdateTarget(observed.id(), null, observed.voter(), observed.led(), running);
+        } catch (HostException unreachable) {
+            return observed; // its step says why; a plan can be shown without the host
         }
     }
 
@@ -50,7 +50,7 @@ final class RestartTracker {
     }
 
     String id() {
-        return begun.id();
+        return initial.id();
     }
 
     /**
@@ -60,13 +60,13 @@ final class RestartTracker {
      * @throws CtlException {@link ExitCode#TIMEOUT} when it stays so
      */
     RestartStage stage() {
-        if (begun.hung()) {
-            return told().orElse(RestartStage.BEFORE);
+        if (initial.hung()) {
+            return observedStage().orElse(RestartStage.BEFORE);
         }
-        return cluster.patience()
-                .answer(
-                        cluster.patience().progress(),
-                        this::told,
+        return cluster.timeouts()
+                .poll(
+                        cluster.timeouts().progress(),
+                        this::observedStage,
                         () -> new CtlException(
                                 ExitCode.TIMEOUT,
                                 id() + " does not respond, although its service is running",
@@ -77,42 +77,43 @@ final class RestartTracker {
     /** Whether its process has ended. Somebody's stop that is under way comes to its end first. */
     boolean isDown() {
         if (node.service().status().state() == ServiceState.STOPPING) {
-            node.service().stop(cluster.patience().stop());
+            node.service().stop(cluster.timeouts().stop());
         }
         return node.service().status().isDown();
     }
 
     /** Whether nobody has stopped it yet, as far as that is known now. */
-    boolean isAsBefore() {
-        return told().map(RestartStage.BEFORE::equals).orElse(begun.hung());
+    boolean isOriginalProcess() {
+        return observedStage().map(RestartStage.BEFORE::equals).orElse(initial.hung());
     }
 
     /** Empty while its process runs and does not answer. */
-    private Optional<RestartStage> told() {
-        Optional<NodeStatus> seen = cluster.status().node(id()).filter(NodeStatus::isUp);
-        if (seen.isPresent() && seen.get().bootId() != null) {
-            requireSameCluster(seen.get().cluster());
-            return Optional.of(seen.get().bootId().equals(begun.bootId()) ? RestartStage.BEFORE : RestartStage.AFTER);
+    private Optional<RestartStage> observedStage() {
+        Optional<NodeStatus> observed = cluster.status().node(id()).filter(NodeStatus::isUp);
+        if (observed.isPresent() && observed.get().bootId() != null) {
+            requireSameCluster(observed.get().cluster());
+            return Optional.of(
+                    observed.get().bootId().equals(initial.bootId()) ? RestartStage.BEFORE : RestartStage.AFTER);
         }
         ServiceStatus status = node.service().status();
-        return status.isDown() || status.isBetweenStarts() ? Optional.of(RestartStage.DOWN) : Optional.empty();
+        return status.isDown() || status.isAwaitingRestart() ? Optional.of(RestartStage.DOWN) : Optional.empty();
     }
 
     /** @throws CtlException when it answers from another cluster, or another epoch of it */
     private void requireSameCluster(String tag) {
-        String known = change.clusterId() + "/" + change.epoch();
-        if (tag != null && !tag.equals(known)) {
+        String expected = change.clusterId() + "/" + change.epoch();
+        if (tag != null && !tag.equals(expected)) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    id() + " now belongs to cluster " + tag + ", but this operation started with " + known,
+                    id() + " now belongs to cluster " + tag + ", but this operation started with " + expected,
                     "raftkvctl node describe " + id());
         }
     }
 
     /** Whether its old process has ended, maybe with its whole machine. */
-    boolean isTouched() {
+    boolean hasOriginalProcessExited() {
         try {
-            return begun.bootId() != null && stage() != RestartStage.BEFORE;
+            return initial.bootId() != null && stage() != RestartStage.BEFORE;
         } catch (HostException e) {
             if (e.problem() != HostProblem.HOST_UNREACHABLE) {
                 throw e;
@@ -122,14 +123,14 @@ final class RestartTracker {
     }
 
     /** Whether its new process serves and has caught up. Waits for temporary problems, such as an election, to pass. */
-    boolean isBack() {
+    boolean isRecovered() {
         try {
-            cluster.patience()
-                    .until(
-                            cluster.patience().agreement(),
-                            () -> missing(cluster.status()),
-                            words -> {},
-                            words -> new CtlException(ExitCode.TIMEOUT, words));
+            cluster.timeouts()
+                    .awaitCondition(
+                            cluster.timeouts().agreement(),
+                            () -> unmetCondition(cluster.status()),
+                            message -> {},
+                            message -> new CtlException(ExitCode.TIMEOUT, message));
             return true;
         } catch (CtlException e) {
             if (e.exitCode() != ExitCode.TIMEOUT) {
@@ -140,34 +141,34 @@ final class RestartTracker {
     }
 
     /** @return what it lacks */
-    Optional<UnmetCondition> missing(ClusterStatus clusterStatus) {
-        NodeStatus seen = clusterStatus.node(id()).orElse(null);
-        if (seen == null || !seen.isUp() || seen.bootId() == null) {
-            return lacks(0, "its agent does not respond yet");
+    Optional<UnmetCondition> unmetCondition(ClusterStatus clusterStatus) {
+        NodeStatus observed = clusterStatus.node(id()).orElse(null);
+        if (observed == null || !observed.isUp() || observed.bootId() == null) {
+            return unmet(0, "its agent does not respond yet");
         }
-        requireSameCluster(seen.cluster());
-        long applied = seen.appliedIndex() == null ? 0 : seen.appliedIndex();
-        if (seen.bootId().equals(begun.bootId())) {
-            return lacks(applied, "its old process is still running");
+        requireSameCluster(observed.cluster());
+        long applied = observed.appliedIndex() == null ? 0 : observed.appliedIndex();
+        if (observed.bootId().equals(initial.bootId())) {
+            return unmet(applied, "its old process is still running");
         }
-        if (seen.isDraining()) {
-            return lacks(applied, "it is drained");
+        if (observed.isDraining()) {
+            return unmet(applied, "it is drained");
         }
         if (!clusterStatus.hasLeader()) {
-            return lacks(applied, "there is no leader");
+            return unmet(applied, "there is no leader");
         }
-        if (seen.isVoter() && !seen.votes()) {
-            return lacks(applied, "it does not vote yet");
+        if (observed.isVoter() && !observed.votes()) {
+            return unmet(applied, "it does not vote yet");
         }
         boolean leads = clusterStatus.leader().equals(id());
-        if (!leads && !seen.isCaughtUp()) {
-            return lacks(applied, "lag " + (seen.lag() == null ? "not known" : seen.lag()));
+        if (!leads && !observed.isCaughtUp()) {
+            return unmet(applied, "lag " + (observed.lag() == null ? "not known" : observed.lag()));
         }
-        return node.isReady() ? Optional.empty() : lacks(applied, "it is not ready");
+        return node.isReady() ? Optional.empty() : unmet(applied, "it is not ready");
     }
 
-    private static Optional<UnmetCondition> lacks(long applied, String words) {
-        return Optional.of(new UnmetCondition(words, applied));
+    private static Optional<UnmetCondition> unmet(long applied, String message) {
+        return Optional.of(new UnmetCondition(message, applied));
     }
 
     /**
@@ -175,25 +176,25 @@ final class RestartTracker {
      *
      * @throws CtlException when its service ends instead, or the node gets no further and does not serve
      */
-    void bringBack(Consumer<String> listener) {
+    void startAndAwaitReady(Consumer<String> listener) {
         // One that systemd has tried in vain is started at once, and says why it ends.
-        if (isDown() || node.service().status().isBetweenStarts()) {
+        if (isDown() || node.service().status().isAwaitingRestart()) {
             listener.accept("its service is starting");
-            node.service().start(cluster.patience().start());
+            node.service().start(cluster.timeouts().start());
         }
         CrashLoopDetector failures = new CrashLoopDetector();
-        cluster.patience()
-                .until(
-                        cluster.patience().progress(),
+        cluster.timeouts()
+                .awaitCondition(
+                        cluster.timeouts().progress(),
                         () -> {
-                            Optional<UnmetCondition> missing = missing(cluster.status());
-                            missing.ifPresent(lack -> requireRunning(failures));
-                            return missing;
+                            Optional<UnmetCondition> unmetCondition = unmetCondition(cluster.status());
+                            unmetCondition.ifPresent(condition -> requireRunning(failures));
+                            return unmetCondition;
                         },
                         listener,
-                        words -> new CtlException(
+                        message -> new CtlException(
                                 ExitCode.TIMEOUT,
-                                id() + " was started, but did not become ready in time: " + words,
+                                id() + " was started, but did not become ready in time: " + message,
                                 "raftkvctl node logs " + id()));
     }
 
@@ -202,20 +203,20 @@ final class RestartTracker {
         private static final int MAX = 3;
 
         private int count;
-        private boolean between;
+        private boolean awaitingRestart;
 
-        boolean areTooMany(ServiceStatus status) {
-            if (status.isBetweenStarts() && !between) {
+        boolean isCrashLooping(ServiceStatus status) {
+            if (status.isAwaitingRestart() && !awaitingRestart) {
                 count++;
             }
-            between = status.isBetweenStarts();
+            awaitingRestart = status.isAwaitingRestart();
             return count >= MAX;
         }
     }
 
     private void requireRunning(CrashLoopDetector failures) {
         ServiceStatus status = node.service().status();
-        if (failures.areTooMany(status)) {
+        if (failures.isCrashLooping(status)) {
             Optional<ExitReason> reason = ExitReason.of(node.service());
             throw new CtlException(
                     ExitCode.FAILURE,
@@ -226,7 +227,7 @@ final class RestartTracker {
         if (status.isDown()) {
             throw new CtlException(
                     ExitCode.FAILURE,
-                    id() + " was started, but its service is " + status.state().word() + " again: " + status.detail(),
+                    id() + " was started, but its service is " + status.state().label() + " again: " + status.detail(),
                     "raftkvctl node logs " + id());
         }
     }

@@ -50,34 +50,34 @@ public record RollingUpdate(
             ClusterStatus status,
             List<String> ids) {
         if (status.clusterId() == null || !status.hasLeader()) {
-            throw withoutLeader(context, status);
+            throw noLeaderError(context, status);
         }
         ids.forEach(id -> cluster.node(id).service()); // all are in the inventory, before any is touched
         RestartSafetyCheck.require(cluster, client, hasToken, status, ids);
         List<RollingUpdateTarget> nodes = order(status, ids).stream()
-                .map(node -> RestartTracker.asItsServiceSays(cluster, node))
+                .map(node -> RestartTracker.withServiceState(cluster, node))
                 .toList();
         boolean outage = ids.stream().anyMatch(status::needs);
         RollingUpdateTarget first = nodes.get(0);
         if ((first.bootId() != null || first.hung()) && !outage) {
-            QuorumSafetyCheck.refusal(status, first.id()).ifPresent(refusal -> {
+            QuorumSafetyCheck.rejectionReason(status, first.id()).ifPresent(refusal -> {
                 throw new CtlException(ExitCode.REFUSED, refusal, "raftkvctl status");
             });
         }
         return new RollingUpdate(context, status.clusterId(), status.epoch(), outage, nodes);
     }
 
-    private static CtlException withoutLeader(String context, ClusterStatus status) {
-        List<String> silent = status.nodes().stream()
+    private static CtlException noLeaderError(String context, ClusterStatus status) {
+        List<String> unreachable = status.nodes().stream()
                 .filter(node -> !node.isUp())
                 .map(node -> node.id() + ": " + String.join(", ", node.reasons()))
                 .toList();
         return new CtlException(
                 ExitCode.REFUSED,
-                silent.isEmpty()
+                unreachable.isEmpty()
                         ? context + " has no leader: a restarted node would not be able to serve"
                         : context + " has no reachable leader, so a restarted node would not be able to serve. "
-                                + String.join("; ", silent),
+                                + String.join("; ", unreachable),
                 "raftkvctl status; without a leader, use raftkvctl node stop and raftkvctl node start (runbook"
                         + " page restart)");
     }
@@ -110,10 +110,10 @@ public record RollingUpdate(
     }
 
     /** Ids of the nodes that were asked for, or of all members: whoever else answers is named, and left alone. */
-    public static List<String> chosen(String context, Output output, ClusterStatus status, List<String> only) {
+    public static List<String> selectNodes(String context, Output output, ClusterStatus status, List<String> only) {
         only.forEach(status::require);
         if (status.verdict() == ClusterVerdict.UNREACHABLE) {
-            throw withoutLeader(context, status);
+            throw noLeaderError(context, status);
         }
         List<String> ids = new ArrayList<>();
         for (NodeStatus node : status.nodes()) {
@@ -142,46 +142,46 @@ public record RollingUpdate(
 
     /** A step for each node. */
     public List<Step> steps(Cluster live, NodeUpdate edit) {
-        List<RestartTracker> lives =
+        List<RestartTracker> trackers =
                 nodes.stream().map(node -> new RestartTracker(live, this, node)).toList();
         List<Step> steps = new ArrayList<>();
-        Set<String> before = new HashSet<>();
-        for (int i = 0; i < lives.size(); i++) {
+        Set<String> updated = new HashSet<>();
+        for (int i = 0; i < trackers.size(); i++) {
             RollingUpdateTarget node = nodes.get(i);
             steps.add(new RollingUpdateStep(
-                    node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.words(node),
+                    node.id() + ": " + (node.led() ? "hand leadership over, " : "") + edit.describe(node),
                     live,
-                    lives.get(i),
-                    lives.subList(i + 1, lives.size()),
-                    Set.copyOf(before),
+                    trackers.get(i),
+                    trackers.subList(i + 1, trackers.size()),
+                    Set.copyOf(updated),
                     edit,
                     outageAccepted));
-            before.add(node.id());
+            updated.add(node.id());
         }
         return steps;
     }
 
     public List<String> consequences(NodeUpdate edit) {
-        return consequences(edit.trial());
+        return consequences(edit.observationPeriod());
     }
 
-    /** @param trial see {@link NodeUpdate#trial} */
-    public List<String> consequences(Duration trial) {
-        List<String> words = new ArrayList<>();
+    /** @param observationPeriod see {@link NodeUpdate#observationPeriod} */
+    public List<String> consequences(Duration observationPeriod) {
+        List<String> lines = new ArrayList<>();
         if (outageAccepted) {
-            words.add("OUTAGE: " + cluster
+            lines.add("OUTAGE: " + cluster
                     + " has too few voters to keep quorum during a restart; while a voter is down, writes fail"
                     + " and only stale reads succeed");
         } else {
-            words.add("the other nodes keep serving; this is checked before each restart");
-            words.add("writes pause for a moment while leadership is transferred");
+            lines.add("the other nodes keep serving; this is checked before each restart");
+            lines.add("writes pause for a moment while leadership is transferred");
         }
-        if (!trial.isZero()) {
-            words.add(
-                    "each node must stay healthy for " + HumanDuration.of(trial) + " before the next node is changed");
-            words.add("if a node is unhealthy, it is rolled back and the operation stops");
+        if (!observationPeriod.isZero()) {
+            lines.add("each node must stay healthy for " + HumanDuration.format(observationPeriod)
+                    + " before the next node is changed");
+            lines.add("if a node is unhealthy, it is rolled back and the operation stops");
         }
-        return words;
+        return lines;
     }
 
     /** Where a cluster has to do without a leader meanwhile, nobody can say whether the lease is in force. */

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * with what is new gets back what it had, and the operation ends there.
  *
  * @param later the nodes that come after this one
- * @param before the nodes that were changed already: see {@link NodeUpdate#favoursLeading}
+ * @param before the nodes that were changed already: see {@link NodeUpdate#prefersUpdatedLeader}
  */
 record RollingUpdateStep(
         String name,
@@ -45,10 +45,10 @@ record RollingUpdateStep(
 
     /** Once a later node was touched, this step was done: while that node is away, this one may miss a leader. */
     @Override
-    public boolean isProven() {
-        return edit.isMade(id())
+    public boolean isComplete() {
+        return edit.isApplied(id())
                 && life.stage() == RestartStage.AFTER
-                && (later.stream().anyMatch(RestartTracker::isTouched) || life.isBack());
+                && (later.stream().anyMatch(RestartTracker::hasOriginalProcessExited) || life.isRecovered());
     }
 
     @Override
@@ -59,19 +59,19 @@ record RollingUpdateStep(
     }
 
     @Override
-    public void act(ProgressListener listener) {
+    public void execute(ProgressListener listener) {
         try {
-            if (!edit.isMade(id()) || life.stage() == RestartStage.BEFORE) {
+            if (!edit.isApplied(id()) || life.stage() == RestartStage.BEFORE) {
                 edit.prepare(id());
                 stop(listener);
-                edit.make(id());
+                edit.apply(id());
             }
-            life.bringBack(listener::note);
-            if (!edit.trial().isZero()) {
-                watch(listener);
+            life.startAndAwaitReady(listener::note);
+            if (!edit.observationPeriod().isZero()) {
+                monitorHealth(listener);
             }
         } catch (RuntimeException failure) {
-            throw takenBack(listener, failure);
+            throw rollBackAfterFailure(listener, failure);
         }
     }
 
@@ -82,37 +82,37 @@ record RollingUpdateStep(
         listener.note("checking that the cluster keeps quorum without this node");
         QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         if (isUp()) {
-            new NodeDrain(cluster, id(), edit.favoursLeading() ? before : Set.of()).run(listener::note);
+            new NodeDrain(cluster, id(), edit.prefersUpdatedLeader() ? before : Set.of()).run(listener::note);
             QuorumSafetyCheck.require(cluster, id(), outageAccepted);
         }
         listener.note("its service is stopping");
-        life.node().service().stop(cluster.patience().stop());
+        life.node().service().stop(cluster.timeouts().stop());
     }
 
     private boolean isUp() {
         return cluster.status().node(id()).filter(NodeStatus::isUp).isPresent();
     }
 
-    private void watch(ProgressListener listener) {
-        Timeouts patience = cluster.patience();
-        Deadline end = Deadline.in(edit.trial());
-        Deadline patienceEnds = Deadline.in(patience.progress().plus(edit.trial()));
-        while (!end.isOver()) {
+    private void monitorHealth(ProgressListener listener) {
+        Timeouts timeouts = cluster.timeouts();
+        Deadline healthyUntil = Deadline.in(edit.observationPeriod());
+        Deadline overallDeadline = Deadline.in(timeouts.progress().plus(edit.observationPeriod()));
+        while (!healthyUntil.isExpired()) {
             listener.note("checking that the node stays healthy");
-            Optional<UnmetCondition> missing = life.missing(cluster.status());
-            if (missing.isPresent() && patienceEnds.isOver()) {
+            Optional<UnmetCondition> missing = life.unmetCondition(cluster.status());
+            if (missing.isPresent() && overallDeadline.isExpired()) {
                 throw new CtlException(
                         ExitCode.TIMEOUT,
                         id() + " did not stay healthy: " + missing.get().words(),
                         remedy());
             }
             if (missing.isPresent()) {
-                life.bringBack(listener::note);
-                end = Deadline.in(edit.trial());
+                life.startAndAwaitReady(listener::note);
+                healthyUntil = Deadline.in(edit.observationPeriod());
             }
-            end.pause(patience.look());
+            healthyUntil.pause(timeouts.look());
         }
-        edit.require(id());
+        edit.verify(id());
         requireNoErrors();
     }
 
@@ -125,9 +125,9 @@ record RollingUpdateStep(
         if (uptime.isEmpty()) {
             return;
         }
-        LogQuery sinceItsStart = new LogQuery(Optional.of(Duration.ofSeconds(uptime.get() + 1)), LINES_MAX, false);
+        LogQuery sinceStart = new LogQuery(Optional.of(Duration.ofSeconds(uptime.get() + 1)), LINES_MAX, false);
         String[] first = new String[1];
-        life.node().service().log(sinceItsStart, line -> {
+        life.node().service().log(sinceStart, line -> {
             if (first[0] == null && ERROR.matcher(line).find()) {
                 first[0] = line;
             }
@@ -138,16 +138,16 @@ record RollingUpdateStep(
         }
     }
 
-    private RuntimeException takenBack(ProgressListener listener, RuntimeException failure) {
-        boolean altered = !edit.isTakenBack(id());
-        if (!altered && edit.isMade(id()) && !life.isAsBefore()) {
+    private RuntimeException rollBackAfterFailure(ProgressListener listener, RuntimeException failure) {
+        boolean altered = !edit.isRolledBack(id());
+        if (!altered && edit.isApplied(id()) && !life.isOriginalProcess()) {
             return failure; // it has had nothing else, so another start would be the same
         }
         String reason = ErrorMessages.of(failure);
         try {
             restore(listener);
-        } catch (RuntimeException second) {
-            failure.addSuppressed(second);
+        } catch (RuntimeException rollbackFailure) {
+            failure.addSuppressed(rollbackFailure);
             return failure;
         }
         if (!altered) {
@@ -161,13 +161,13 @@ record RollingUpdateStep(
     }
 
     private void restore(ProgressListener listener) {
-        if (!edit.isTakenBack(id())) {
+        if (!edit.isRolledBack(id())) {
             stop(listener);
             listener.note("rolling back the node");
-            edit.takeBack(id());
+            edit.rollBack(id());
         }
-        if (!life.isAsBefore()) {
-            life.bringBack(listener::note);
+        if (!life.isOriginalProcess()) {
+            life.startAndAwaitReady(listener::note);
         } else if (isUp()) {
             life.node().undrain();
         }

@@ -52,20 +52,20 @@ public record BackupSchedule(
     /**
      * Spreads the load of many hosts, and always by the same time on one: a random delay starves what reboots often.
      */
-    private static final String DELAY = "10m";
+    private static final String RANDOMIZED_DELAY = "10m";
 
     /** Longer lines are not run by cron. */
     private static final int CRON_LINE_MAX = 998;
 
     /** Where cron looks for programs. */
-    public static final String SEARCHED = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    public static final String CRON_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static final String MADE_BY =
+    private static final String GENERATED_HEADER =
             "# Made by raftkvctl backup schedule install; it is written anew by the next one.\n";
 
     public BackupSchedule {
         commands = commands.stream().map(List::copyOf).toList();
-        Check.argument(RepositoryIdentity.isName(name), "'%s' is not a valid name for a schedule", name);
+        Check.argument(RepositoryIdentity.isValidName(name), "'%s' is not a valid name for a schedule", name);
         Check.argument(
                 !when.isBlank() && when.chars().allMatch(each -> each >= ' ' && each < 127 && each != '%'),
                 "'%s' is not a valid time",
@@ -80,7 +80,7 @@ public record BackupSchedule(
     }
 
     /** Whose schedule a unit or a crontab is that was written before; empty for a file of somebody else. */
-    public static Optional<String> clusterIn(String file) {
+    public static Optional<String> parseCluster(String file) {
         return CLUSTER.matcher(file)
                 .results()
                 .map(given -> given.group().strip().substring("--".length()))
@@ -94,39 +94,39 @@ public record BackupSchedule(
      * @param name of the schedule
      * @return empty for one that starts no command of ours
      */
-    public static Optional<RepositoryIdentity> ownerIn(String file, String name) {
+    public static Optional<RepositoryIdentity> parseOwner(String file, String name) {
         return REPOSITORY
                 .matcher(file)
                 .results()
                 .map(given -> new RepositoryAddress(given.group(1)))
                 .findFirst()
-                .map(address -> RepositoryIdentity.in(file, name)
+                .map(address -> RepositoryIdentity.parse(file, name)
                         .orElseGet(() -> new RepositoryIdentity(name, address, !name.equals(address.defaultName()))));
     }
 
     /** Where the runs of a unit or a crontab leave their figures. */
-    static Optional<Path> metricsIn(String file) {
+    static Optional<Path> parseMetricsDirectory(String file) {
         return METRICS.matcher(file)
                 .results()
-                .map(given -> Path.of(ValueParsers.bare(given.group(1))))
+                .map(given -> Path.of(ValueParsers.unquote(given.group(1))))
                 .findFirst();
     }
 
     /** The repository that gets the copies of what a unit or a crontab backs up. */
-    static Optional<RepositoryIdentity> copiedToIn(String file) {
+    static Optional<RepositoryIdentity> parseCopyTarget(String file) {
         int lines = file.indexOf(COPIED_TO);
         return (lines < 0
                         ? Optional.<RepositoryIdentity>empty()
-                        : RepositoryIdentity.in(file.substring(lines), "unnamed"))
+                        : RepositoryIdentity.parse(file.substring(lines), "unnamed"))
                 .map(owner -> owner.named()
                         ? owner
                         : new RepositoryIdentity(owner.address().defaultName(), owner.address(), false));
     }
 
-    private String heading() {
-        return MADE_BY
-                + repository.line()
-                + copiedTo.map(owner -> COPIED_TO + owner.line()).orElse("");
+    private String header() {
+        return GENERATED_HEADER
+                + repository.commentLine()
+                + copiedTo.map(owner -> COPIED_TO + owner.commentLine()).orElse("");
     }
 
     private static String forSystemd(List<String> command) {
@@ -147,42 +147,43 @@ public record BackupSchedule(
     }
 
     /** Whether it has a timer of its own. */
-    public boolean isTimed() {
+    public boolean hasTimer() {
         return purpose != ScheduledJobKind.COPY;
     }
 
     public String timer() {
-        return purpose.unit + name + ".timer";
+        return purpose.unitPrefix + name + ".timer";
     }
 
     /** The line with which systemd starts the copies after a backup, whether that went well or not. */
-    private String startOfCopies(String setting) {
+    private String copyTriggerLine(String setting) {
         return purpose == ScheduledJobKind.BACKUP && copiedTo.isPresent()
-                ? setting + "=-/bin/systemctl start --no-block " + ScheduledJobKind.COPY.unit + name + ".service\n"
+                ? setting + "=-/bin/systemctl start --no-block " + ScheduledJobKind.COPY.unitPrefix + name
+                        + ".service\n"
                 : "";
     }
 
     public String service() {
-        return purpose.unit + name + ".service";
+        return purpose.unitPrefix + name + ".service";
     }
 
-    String failure() {
-        return purpose.unit + name + "-failed.service";
+    String failureService() {
+        return purpose.unitPrefix + name + "-failed.service";
     }
 
     /** The name of the file in {@code /etc/cron.d}, which ignores names with a dot. */
     public String crontab() {
-        return purpose.unit + name.replace('.', '-');
+        return purpose.unitPrefix + name.replace('.', '-');
     }
 
     /** Unit files by name. A backup has little weight: units are weighed against each other, an agent's among them. */
     public Map<String, String> units() {
-        String words = purpose.words + name;
-        StringBuilder run = new StringBuilder(heading())
+        String description = purpose.description + name;
+        StringBuilder run = new StringBuilder(header())
                 .append("[Unit]\nDescription=RaftKV ")
-                .append(words)
+                .append(description)
                 .append("\nWants=network-online.target\nAfter=network-online.target\nOnFailure=")
-                .append(failure())
+                .append(failureService())
                 .append(
                         "\n\n[Service]\nType=oneshot\nUMask=0077\nTimeoutStopSec=infinity\nCPUWeight=10\nIOSchedulingClass=idle\n");
         for (int i = 0; i < commands.size(); i++) {
@@ -190,23 +191,24 @@ public record BackupSchedule(
                     .append(forSystemd(commands.get(i)))
                     .append('\n');
         }
-        run.append(startOfCopies("ExecStopPost"));
+        run.append(copyTriggerLine("ExecStopPost"));
         Map<String, String> units = new TreeMap<>();
         units.put(service(), run.toString());
-        if (isTimed()) {
+        if (hasTimer()) {
             units.put(
                     timer(),
-                    heading() + "[Unit]\nDescription=RaftKV " + words + ", scheduled\n\n[Timer]\nOnCalendar=" + when
+                    header() + "[Unit]\nDescription=RaftKV " + description + ", scheduled\n\n[Timer]\nOnCalendar="
+                            + when
                             + "\nPersistent=true\nRandomizedDelaySec="
-                            + (ScheduleExpressions.isAtMostHourly(when) ? DELAY : "0")
+                            + (ScheduleExpressions.isAtMostHourly(when) ? RANDOMIZED_DELAY : "0")
                             + "\nFixedRandomDelay=true\n\n[Install]\nWantedBy=timers.target\n");
         }
         units.put(
-                failure(),
-                heading() + "[Unit]\nDescription=Report that the RaftKV " + words
-                        + " failed\n\n[Service]\nType=oneshot\n" + startOfCopies("ExecStartPre")
+                failureService(),
+                header() + "[Unit]\nDescription=Report that the RaftKV " + description
+                        + " failed\n\n[Service]\nType=oneshot\n" + copyTriggerLine("ExecStartPre")
                         + "ExecStart=/usr/bin/logger -p daemon.err -t raftkv-backup --"
-                        + " " + words + " failed, see journalctl -u " + service() + "\n");
+                        + " " + description + " failed, see journalctl -u " + service() + "\n");
         return units;
     }
 
@@ -221,6 +223,6 @@ public record BackupSchedule(
                         + " or a systemd timer (without --cron)",
                 line.length(),
                 CRON_LINE_MAX);
-        return heading() + "PATH=" + SEARCHED + "\n" + line + "\n";
+        return header() + "PATH=" + CRON_PATH + "\n" + line + "\n";
     }
 }

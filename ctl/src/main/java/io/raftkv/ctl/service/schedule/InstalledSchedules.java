@@ -43,12 +43,12 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** The repositories that get copies of what goes into this one. */
-    List<RepositoryIdentity> copiesOf(RepositoryIdentity repository) throws IOException {
+    List<RepositoryIdentity> copyTargetsOf(RepositoryIdentity repository) throws IOException {
         List<RepositoryIdentity> copies = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (schedule.purpose() == ScheduledJobKind.BACKUP && Files.isReadable(file)) {
-                BackupSchedule.copiedToIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                BackupSchedule.parseCopyTarget(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
                         .ifPresent(copies::add);
             }
         }
@@ -56,12 +56,12 @@ public record InstalledSchedules(Path directory, boolean cron) {
     }
 
     /** Where its runs leave their figures. */
-    public Set<Path> metricsOf(RepositoryIdentity repository) throws IOException {
+    public Set<Path> metricsDirectoriesOf(RepositoryIdentity repository) throws IOException {
         Set<Path> directories = new LinkedHashSet<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             if (Files.isReadable(file)) {
-                BackupSchedule.metricsIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
+                BackupSchedule.parseMetricsDirectory(new String(TextFile.bytes(file), StandardCharsets.UTF_8))
                         .ifPresent(directories::add);
             }
         }
@@ -70,13 +70,13 @@ public record InstalledSchedules(Path directory, boolean cron) {
 
     /** Whose backups its runs make. */
     public Optional<String> clusterOf(RepositoryIdentity repository) throws IOException {
-        return callers(repository).stream()
-                .flatMap(text -> BackupSchedule.clusterIn(text).stream())
+        return clusterJobTexts(repository).stream()
+                .flatMap(text -> BackupSchedule.parseCluster(text).stream())
                 .findFirst();
     }
 
     /** The texts of its units or crontabs that call the cluster. */
-    public List<String> callers(RepositoryIdentity repository) throws IOException {
+    public List<String> clusterJobTexts(RepositoryIdentity repository) throws IOException {
         List<String> texts = new ArrayList<>();
         for (BackupSchedule schedule : of(repository)) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
@@ -94,17 +94,17 @@ public record InstalledSchedules(Path directory, boolean cron) {
 
     /** What this repository has here, however it was called then. */
     public List<BackupSchedule> of(RepositoryIdentity repository) throws IOException {
-        List<String> usual = List.of(repository.name(), repository.longerName());
-        Set<String> names = new LinkedHashSet<>(usual);
+        List<String> defaultNames = List.of(repository.name(), repository.uniqueName());
+        Set<String> names = new LinkedHashSet<>(defaultNames);
         names.addAll(names());
         Set<List<String>> seen = new LinkedHashSet<>();
         List<BackupSchedule> own = new ArrayList<>();
         for (String name : names) {
             Owner owner = owner(repository, name);
             // Half a schedule, which an interrupted removal leaves, does not say whose it was.
-            if (owner == Owner.THIS_REPOSITORY || owner == Owner.NOBODY && usual.contains(name)) {
+            if (owner == Owner.THIS_REPOSITORY || owner == Owner.NOBODY && defaultNames.contains(name)) {
                 named(repository, name).stream()
-                        .filter(this::isThere)
+                        .filter(this::isInstalled)
                         .filter(schedule -> seen.add(files(schedule)))
                         .forEach(own::add);
             }
@@ -118,15 +118,15 @@ public record InstalledSchedules(Path directory, boolean cron) {
         if (!own.isEmpty()) {
             return own.get(0).name();
         }
-        return owner(repository, repository.name()) == Owner.ANOTHER ? repository.longerName() : repository.name();
+        return owner(repository, repository.name()) == Owner.ANOTHER ? repository.uniqueName() : repository.name();
     }
 
     /** Another repository that uses the plain name here. */
-    public Optional<RepositoryIdentity> rivalOf(RepositoryIdentity repository) throws IOException {
+    public Optional<RepositoryIdentity> conflictingOwner(RepositoryIdentity repository) throws IOException {
         for (BackupSchedule schedule : named(repository, repository.name())) {
             Path file = directory.resolve(cron ? schedule.crontab() : schedule.service());
             Optional<RepositoryIdentity> owner = Files.exists(file)
-                    ? BackupSchedule.ownerIn(
+                    ? BackupSchedule.parseOwner(
                             new String(TextFile.bytes(file), StandardCharsets.UTF_8), repository.name())
                     : Optional.empty();
             if (owner.isPresent() && !owner.get().isSameAs(repository)) {
@@ -141,13 +141,13 @@ public record InstalledSchedules(Path directory, boolean cron) {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        String ending = cron ? "" : ".service";
+        String suffix = cron ? "" : ".service";
         List<String> names = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {
             for (String file :
                     files.map(each -> each.getFileName().toString()).sorted().toList()) {
-                for (ScheduledJobKind purpose : ScheduledJobKind.values()) {
-                    purpose.nameIn(file, ending).ifPresent(names::add);
+                for (ScheduledJobKind scheduledJobKind : ScheduledJobKind.values()) {
+                    scheduledJobKind.nameIn(file, suffix).ifPresent(names::add);
                 }
             }
         }
@@ -156,16 +156,17 @@ public record InstalledSchedules(Path directory, boolean cron) {
 
     private static List<BackupSchedule> named(RepositoryIdentity repository, String name) {
         return Arrays.stream(ScheduledJobKind.values())
-                .map(purpose -> new BackupSchedule(purpose, repository, Optional.empty(), name, "-", "root", List.of()))
+                .map(scheduledJobKind -> new BackupSchedule(
+                        scheduledJobKind, repository, Optional.empty(), name, "-", "root", List.of()))
                 .toList();
     }
 
-    private boolean isThere(BackupSchedule schedule) {
+    private boolean isInstalled(BackupSchedule schedule) {
         return files(schedule).stream().map(directory::resolve).anyMatch(Files::exists);
     }
 
     private Owner owner(RepositoryIdentity repository, String name) throws IOException {
-        Owner found = Owner.NOBODY;
+        Owner result = Owner.NOBODY;
         for (BackupSchedule schedule : named(repository, name)) {
             for (String each : files(schedule)) {
                 Path file = directory.resolve(each);
@@ -173,15 +174,15 @@ public record InstalledSchedules(Path directory, boolean cron) {
                     continue;
                 }
                 Optional<RepositoryIdentity> owner =
-                        BackupSchedule.ownerIn(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
-                boolean runsIt = cron || each.equals(schedule.service());
+                        BackupSchedule.parseOwner(new String(TextFile.bytes(file), StandardCharsets.UTF_8), name);
+                boolean isJobFile = cron || each.equals(schedule.service());
                 // "x-failed.service" is the report of a failure of "x", or the backup into "x-failed".
-                if (owner.isEmpty() ? runsIt : !owner.get().isSameAs(repository)) {
+                if (owner.isEmpty() ? isJobFile : !owner.get().isSameAs(repository)) {
                     return Owner.ANOTHER;
                 }
-                found = owner.isEmpty() ? found : Owner.THIS_REPOSITORY;
+                result = owner.isEmpty() ? result : Owner.THIS_REPOSITORY;
             }
         }
-        return found;
+        return result;
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** When a schedule runs, in the words of systemd or of cron. */
 public final class ScheduleExpressions {
-    private static final int NOT_THERE = 127;
+    private static final int COMMAND_NOT_FOUND = 127;
     private static final int FIELDS = 5;
     private static final Pattern PART = Pattern.compile("(?:\\*|(\\w+)(?:[-~](\\w+))?)(?:/([1-9]\\d*))?");
     private static final List<String> MONTHS =
@@ -61,8 +61,8 @@ public final class ScheduleExpressions {
     private ScheduleExpressions() {}
 
     /** @return what is wrong with a time for cron */
-    public static Optional<String> flawForCron(String when) {
-        String[] fields = when.strip().split("\\s+");
+    public static Optional<String> validateCron(String expression) {
+        String[] fields = expression.strip().split("\\s+");
         if (fields.length != FIELDS) {
             return Optional.of("is not a five-field cron expression, e.g. \"0 4 * * *\"");
         }
@@ -78,12 +78,12 @@ public final class ScheduleExpressions {
     }
 
     /** @return what is wrong with a time for systemd, as far as this machine can tell */
-    public static Optional<String> flawForSystemd(String when, Host machine) {
-        if (when.strip().split("\\s+").length == FIELDS) {
+    public static Optional<String> validateSystemd(String expression, Host machine) {
+        if (expression.strip().split("\\s+").length == FIELDS) {
             return Optional.of("is a cron expression; use the systemd format, e.g. \"*-*-* 04:00\", or add --cron");
         }
-        CommandOutcome outcome = machine.run(HostCommand.of("systemd-analyze", "calendar", when));
-        if (outcome.exitStatus() == NOT_THERE) {
+        CommandOutcome outcome = machine.run(HostCommand.of("systemd-analyze", "calendar", expression));
+        if (outcome.exitStatus() == COMMAND_NOT_FOUND) {
             return Optional.empty();
         }
         if (!outcome.isSuccess()) {
@@ -95,11 +95,11 @@ public final class ScheduleExpressions {
     }
 
     /** Whether a timer never runs twice within an hour. */
-    static boolean isAtMostHourly(String when) {
-        if (when.strip().equalsIgnoreCase("minutely")) {
+    static boolean isAtMostHourly(String expression) {
+        if (expression.strip().equalsIgnoreCase("minutely")) {
             return false;
         }
-        for (String word : when.strip().split("\\s+")) {
+        for (String word : expression.strip().split("\\s+")) {
             int colon = word.indexOf(':');
             if (colon >= 0 && !ONCE_AN_HOUR.matcher(word.substring(colon + 1)).matches()) {
                 return false;

@@ -29,7 +29,7 @@ public final class ScheduleFiles {
             try (DiskFile content = disk.create(temporary)) {
                 Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-r--r--"));
                 content.write(ByteBuffer.wrap(each.getValue().getBytes(StandardCharsets.UTF_8)), 0);
-                content.force();
+                content.sync();
             }
             disk.rename(temporary, file);
             written.add(file.toString());

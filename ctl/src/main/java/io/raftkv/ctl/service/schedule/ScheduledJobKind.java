@@ -12,19 +12,20 @@ public enum ScheduledJobKind {
     COPY("raftkv-copy-", "copy of backups from "),
     DRILL("raftkv-drill-", "test restore from ");
 
-    final String unit;
-    final String words;
+    final String unitPrefix;
+    final String description;
 
-    ScheduledJobKind(String unit, String words) {
-        this.unit = unit;
-        this.words = words;
+    ScheduledJobKind(String unitPrefix, String description) {
+        this.unitPrefix = unitPrefix;
+        this.description = description;
     }
 
     /** The name of the schedule that a file belongs to; empty if it is none of this kind. */
-    Optional<String> nameIn(String file, String ending) {
-        return file.startsWith(unit) && file.endsWith(ending)
-                ? Optional.of(file.substring(unit.length(), Math.max(unit.length(), file.length() - ending.length())))
-                        .filter(RepositoryIdentity::isName)
+    Optional<String> nameIn(String file, String suffix) {
+        return file.startsWith(unitPrefix) && file.endsWith(suffix)
+                ? Optional.of(file.substring(
+                                unitPrefix.length(), Math.max(unitPrefix.length(), file.length() - suffix.length())))
+                        .filter(RepositoryIdentity::isValidName)
                 : Optional.empty();
     }
 }

@@ -17,7 +17,7 @@ public record ScheduledRuns(boolean backups, boolean drills) {
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
                 installed.of(owner).forEach(schedule -> purposes.add(schedule.purpose()));
-            } catch (IOException onlyForRoot) {
+            } catch (IOException unreadable) {
                 continue; // many machines keep others out of /etc/cron.d
             }
         }
@@ -29,10 +29,10 @@ public record ScheduledRuns(boolean backups, boolean drills) {
         List<NamedRepository> copies = new ArrayList<>();
         for (InstalledSchedules installed : InstalledSchedules.ofThisMachine(environment)) {
             try {
-                for (RepositoryIdentity copy : installed.copiesOf(owner)) {
+                for (RepositoryIdentity copy : installed.copyTargetsOf(owner)) {
                     copies.add(new NamedRepository(copy.name(), copy.address(), Optional.empty()));
                 }
-            } catch (IOException onlyForRoot) {
+            } catch (IOException unreadable) {
                 continue; // many machines keep others out of /etc/cron.d
             }
         }

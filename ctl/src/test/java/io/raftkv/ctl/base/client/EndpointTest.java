@@ -20,13 +20,13 @@ final class EndpointTest {
         "18181, http://localhost:18181",
         ":8080, http://localhost:8080",
     })
-    void shouldReadWhatPeopleWrite(String text, String expected) {
+    void shouldParseCommonEndpointForms(String text, String expected) {
         assertThat(Endpoint.parse(text)).hasToString(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ftp://a", "a/path", "user@a", "a:70000", "::1", "a b", "http://"})
-    void shouldRefuseWhatIsNoEndpoint(String text) {
+    void shouldRejectInvalidEndpoint(String text) {
         assertThatThrownBy(() -> Endpoint.parse(text)).isInstanceOf(CtlException.class);
     }
 }

@@ -18,7 +18,7 @@ final class LegacyHealthParserTest {
                     SUSPENDED  | seen of cluster 7f3a: node3 in epoch 9, which had no leader when it was last seen; this node is in epoch 1 and serves no clients until that is clear. Remedy: start the other members of that epoch
                     DIVERGED   | node3 has different data from the majority at index 1000, so it stopped serving. Remedy: restart it
                     """)
-    void shouldKnowWhatASentenceMeans(String code, String sentence) {
+    void shouldMapLegacyMessageToProblemCode(String code, String sentence) {
         HealthProblem problem = LegacyHealthParser.problem(sentence);
 
         assertThat(problem.code()).isEqualTo(code);
@@ -27,7 +27,7 @@ final class LegacyHealthParserTest {
     }
 
     @Test
-    void shouldTakeTheHashesOutOfAReport() {
+    void shouldExtractHashesFromDivergenceMessage() {
         String one = "58db17fbc7ca05432ebab70cdf390c12";
         String other = "58db17fbc7ca05442ebab70cdf390c13";
         HealthProblem problem = LegacyHealthParser.problem("replicas differ at index 1000: node1=" + one + " node3="
@@ -42,7 +42,7 @@ final class LegacyHealthParserTest {
     }
 
     @Test
-    void shouldLeaveASentenceAloneThatItDoesNotKnow() {
+    void shouldPassThroughUnknownMessage() {
         HealthProblem problem = LegacyHealthParser.problem("the moon is full");
 
         assertThat(problem.text()).isEqualTo("the moon is full");

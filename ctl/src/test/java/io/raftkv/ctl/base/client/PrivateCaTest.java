@@ -75,7 +75,7 @@ final class PrivateCaTest {
     }
 
     @Test
-    void shouldTrustTheAuthorityOfTheOption() {
+    void shouldTrustCaFromOption() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("ca.pem"));
 
         assertThat(run.out()).as(run.err()).isEqualTo("over TLS");
@@ -83,7 +83,7 @@ final class PrivateCaTest {
 
     /** As editors on Windows save it, and as exports of key stores annotate it. */
     @Test
-    void shouldReadTheAuthorityInAnyEncoding() throws Exception {
+    void shouldReadCaFileInAnyEncoding() throws Exception {
         String pem = Files.readString(Path.of(file("ca.pem")));
         Path saved = Path.of(file("saved.pem"));
         Files.writeString(saved, "\uFEFF" + pem, StandardCharsets.UTF_8);
@@ -96,14 +96,14 @@ final class PrivateCaTest {
     }
 
     @Test
-    void shouldTrustTheAuthorityOfTheContext() {
+    void shouldTrustCaFromContext() {
         CtlRun.with(home).run("context", "add", "prod", "--endpoints", url(), "--ca", file("ca.pem"));
 
         assertThat(CtlRun.with(home).run("kv", "get", "k").out()).isEqualTo("over TLS");
     }
 
     @Test
-    void shouldTrustNobodyElse() {
+    void shouldRejectUntrustedCertificate() {
         for (List<String> options : List.of(List.<String>of(), List.of("--ca", file("other.pem")))) {
             List<String> arguments = new ArrayList<>(List.of("kv", "get", "k"));
             arguments.addAll(options);
@@ -117,7 +117,7 @@ final class PrivateCaTest {
     }
 
     @Test
-    void shouldTrustTheSystemAuthoritiesForPrometheusButNotForAgents() {
+    void shouldTrustSystemCasForPrometheusButNotForAgents() {
         server.createContext("/api/v1/targets", exchange -> {
             byte[] body = "{\"status\":\"success\"}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
@@ -147,14 +147,14 @@ final class PrivateCaTest {
     }
 
     @Test
-    void shouldNotAskWhetherAnUntrustedAgentRuns() {
+    void shouldSuggestCaOptionForUntrustedAgent() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("status");
 
         assertThat(run.out()).contains("--ca FILE").doesNotContain("check that the agent is running");
     }
 
     @Test
-    void shouldNameTheFileThatIsMissing() {
+    void shouldReportMissingCaFile() {
         CtlRun run = CtlRun.with(home).endpoints(url()).run("kv", "get", "k", "--ca", file("missing.pem"));
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

@@ -34,7 +34,7 @@ final class PrometheusClientTest {
         "https://[::1]/prometheus/, https://[::1]:443/prometheus",
         "https://me:p%40ss@metrics.example.com/prom, https://metrics.example.com:443/prom",
     })
-    void shouldTakeAnyUrlAndRepeatNoPassword(String given, String url) {
+    void shouldNormalizeUrlWithoutExposingPassword(String given, String url) {
         try (PrometheusClient client = client(given)) {
             assertThat(client.url()).isEqualTo(url);
         }
@@ -45,7 +45,7 @@ final class PrometheusClientTest {
 
     /** As behind a reverse proxy with a password. */
     @Test
-    void shouldAskBelowThePathAndLogIn() throws IOException {
+    void shouldUsePathPrefixAndBasicAuth() throws IOException {
         List<String> asked = new CopyOnWriteArrayList<>();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         server.createContext("/", exchange -> {

@@ -50,7 +50,7 @@ final class ReloadingTlsTest {
     private static void connect(ReloadingTls tls, HttpsServer server) throws IOException {
         int port = server.getAddress().getPort();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            tls.over(socket, "localhost", port);
+            tls.handshake(socket, "localhost", port);
         }
     }
 

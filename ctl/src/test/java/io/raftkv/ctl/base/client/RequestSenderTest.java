@@ -38,7 +38,7 @@ final class RequestSenderTest {
     }
 
     @Test
-    void shouldSendAWriteAgainOnlyToWhoKnowsALeader() {
+    void shouldRetryWriteOnlyOnNodeThatKnowsALeader() {
         cluster.leader("");
         cluster.node(1).failNext(ErrorCode.NO_LEADER);
 
@@ -49,7 +49,7 @@ final class RequestSenderTest {
     }
 
     @Test
-    void shouldNotKnowTheOutcomeOfAWriteThatAProxyLost() throws Exception {
+    void shouldReportUnknownWriteOutcomeOnProxyError() throws Exception {
         for (int status : new int[] {502, 503, 504, 520}) {
             HttpServer proxy = proxy(status);
             try {
@@ -68,7 +68,7 @@ final class RequestSenderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504, 520})
-    void shouldReadElsewhereWhenAProxyReachesNoAgent(int status) throws Exception {
+    void shouldRetryReadOnAnotherEndpointAfterProxyError(int status) throws Exception {
         CtlRun.with(home).endpoints(cluster.endpoints()).run("kv", "put", "k", "v");
         HttpServer proxy = proxy(status);
         try {
@@ -84,7 +84,7 @@ final class RequestSenderTest {
 
     /** It answers 503 to whoever asks for its health, and says why. */
     @Test
-    void shouldSayWhatANodeWaitsForThatHasNotStarted() throws Exception {
+    void shouldReportWhyStartingNodeIsWaiting() throws Exception {
         HttpServer waiting =
                 answering(503, "{\"status\":\"joining\",\"node_id\":\"node4\",\"reasons\":[\"no member answers\"]}");
         try {
@@ -98,7 +98,7 @@ final class RequestSenderTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldGiveUpOnAPeerThatDoesNotRead() throws Exception {
+    void shouldTimeOutWhenPeerDoesNotRead() throws Exception {
         try (ServerSocket deaf = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             CtlRun run = CtlRun.with(home)
                     .endpoints("http://127.0.0.1:" + deaf.getLocalPort())

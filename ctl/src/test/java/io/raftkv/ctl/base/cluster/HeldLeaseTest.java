@@ -18,20 +18,20 @@ final class HeldLeaseTest {
     private static final String OPERATION = "Recover (operation 5af4)";
 
     @Test
-    void shouldTakeOverFromItsKilledProcessAndFromNobodyElse() throws IOException {
+    void shouldTakeOverLeaseOnlyFromOwnKilledProcess() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1);
                 AgentClient client = AgentClient.of(
                         Context.of("test", List.of(cluster.endpoints())), Optional.empty(), Duration.ofSeconds(30))) {
             cluster.lease().heldBy(LeaseHolder.self() + "0", OPERATION);
             cluster.lease().lagFor(2);
-            try (HeldLease lease = HeldLease.takeAgain(client, OPERATION)) {
-                lease.requireInForce();
+            try (HeldLease lease = HeldLease.reacquire(client, OPERATION)) {
+                lease.requireValid();
                 assertThat(cluster.lease().holder().holder()).isEqualTo(LeaseHolder.self());
             }
 
             cluster.lease().heldBy("eva@elsewhere pid 7", OPERATION);
             cluster.lease().lagFor(2);
-            assertThatThrownBy(() -> HeldLease.takeAgain(client, OPERATION)).hasMessageContaining("eva@elsewhere");
+            assertThatThrownBy(() -> HeldLease.reacquire(client, OPERATION)).hasMessageContaining("eva@elsewhere");
         }
     }
 }

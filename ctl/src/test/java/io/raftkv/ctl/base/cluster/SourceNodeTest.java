@@ -29,7 +29,7 @@ final class SourceNodeTest {
     }
 
     @Test
-    void shouldSayThatTheTokenIsRefused() {
+    void shouldReportRejectedToken() {
         cluster.node(1).denyFigures();
 
         CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("snapshot", "create");
@@ -39,7 +39,7 @@ final class SourceNodeTest {
     }
 
     @Test
-    void shouldNameTheAddressThatCannotBeReached() {
+    void shouldReportUnreachableAddress() {
         String endpoint = cluster.endpoints();
         cluster.node(1).stop();
 

@@ -47,7 +47,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldTakeNamesAsTheyAreWritten() throws Exception {
+    void shouldPreserveNumericLookingNames() throws Exception {
         Path file = Path.of(ContextFileTest.class
                 .getResource("/inputs/08-context-numbers.yaml")
                 .toURI());
@@ -58,7 +58,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldRefuseAKeyThatOccursTwice() throws Exception {
+    void shouldRejectDuplicateKey() throws Exception {
         String twice = "contexts:\n- name: a\n  endpoints: [a]\ncontexts:\n- name: b\n  endpoints: [b]\n";
 
         CtlRun run = run(file(twice), "context", "add", "c", "--endpoints", "c");
@@ -85,14 +85,14 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldRefuseWhatHasNoPlainValue() throws Exception {
+    void shouldRejectRecursiveAliasesAndUnknownTags() throws Exception {
         assertThat(run(file("contexts: &all [*all]"), "context", "list").err())
                 .contains("line 1: &all contains itself");
         assertThat(run(file("contexts: !mine []"), "context", "list").err()).contains("line 1: unknown tag !mine");
     }
 
     @Test
-    void shouldRefuseTwoClustersOfOneName() throws Exception {
+    void shouldRejectDuplicateContextAndNodeNames() throws Exception {
         String twice = "contexts:\n- {name: a, endpoints: [a]}\n- {name: a, endpoints: [b]}\n";
 
         CtlRun run = run(file(twice), "context", "add", "a", "--endpoints", "c", "--replace");
@@ -106,7 +106,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldChangeOnlyWhatACommandIsAbout() throws Exception {
+    void shouldEditOnlyAffectedLines() throws Exception {
         Path file = file(TEXT);
 
         run(file, "context", "add", "new", "--endpoints", "http://c:8080");
@@ -132,7 +132,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldReadTheIdOfAClusterInCapitals() throws Exception {
+    void shouldAcceptUppercaseClusterId() throws Exception {
         Path file = file("");
         run(file, "context", "add", "a", "--endpoints", "a", "--cluster-id", "7F3A0000-0000-4000-8000-00000000000B");
 
@@ -140,7 +140,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldKeepTheLinkAndTheMode() throws Exception {
+    void shouldPreserveSymlinkAndFileMode() throws Exception {
         Path file = file(TEXT);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         Path link = Files.createSymbolicLink(home.resolve("link.yaml"), file);
@@ -154,7 +154,7 @@ final class ContextFileTest {
     }
 
     @Test
-    void shouldNameANoBreakSpace() {
+    void shouldReportNoBreakSpace() {
         assertThatThrownBy(() -> ContextYaml.parse(Path.of("config.yaml"), "contexts:\n- name:\u00A0prod\n"))
                 .hasMessageContaining("line 2, column 8 contains U+00A0 NO-BREAK SPACE");
     }

@@ -16,7 +16,7 @@ final class HomeOwnershipRestorerTest {
 
     /** As with {@code sudo --preserve-env=HOME}; whoever is not root leaves files of their own anyway. */
     @Test
-    void shouldLeaveNothingOfRootInSomebodysHome() throws Exception {
+    void shouldLeaveNoRootOwnedFilesInUserHome() throws Exception {
         CtlRun.with(home).run("context", "add", "prod", "--endpoints", "http://127.0.0.1:1");
         if (System.getProperty("user.name").equals("root")) {
             Files.setAttribute(home, "unix:uid", 12345);

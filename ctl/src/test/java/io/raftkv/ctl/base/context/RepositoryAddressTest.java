@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepositoryAddressTest {
     @ParameterizedTest
     @ValueSource(strings = {"/mnt/backups", "/mnt/backups/", "/mnt/x/../backups", "file:///mnt/backups"})
-    void shouldKnowADirectoryHoweverItIsWritten(String written) {
+    void shouldNormalizeDirectoryPath(String written) {
         RepositoryAddress address = new RepositoryAddress(written).absolute();
 
         assertThat(address.directory()).contains(Path.of("/mnt/backups"));
@@ -20,7 +20,7 @@ class RepositoryAddressTest {
     }
 
     @Test
-    void shouldTakeADirectoryThatOnlyLooksLikeAUrl() {
+    void shouldAcceptDirectoryThatResemblesUrl() {
         assertThat(new RepositoryAddress("/mnt/s3:/b?x=1").directory()).contains(Path.of("/mnt/s3:/b?x=1"));
     }
 
@@ -28,7 +28,7 @@ class RepositoryAddressTest {
     @ValueSource(
             strings = {"s3://bucket/a/b", "S3://bucket/a/b/", "s3://bucket/a/b?region=eu-1", "s3://bucket/a/b/?region=x"
             })
-    void shouldTellTheSamePlaceByItsKey(String written) {
+    void shouldGiveEquivalentAddressesSameKey(String written) {
         RepositoryAddress address = new RepositoryAddress(written);
 
         assertThat(address.directory()).isEmpty();
@@ -41,7 +41,7 @@ class RepositoryAddressTest {
         RepositoryAddress address =
                 new RepositoryAddress("s3://b?endpoint=https://minio:9000&ca_file=/etc/my%20ca+1.pem&path_style=true");
 
-        assertThat(address.place()).isEqualTo("b");
+        assertThat(address.location()).isEqualTo("b");
         assertThat(address.settings())
                 .containsEntry("endpoint", "https://minio:9000")
                 .containsEntry("ca_file", "/etc/my ca+1.pem")
@@ -50,11 +50,11 @@ class RepositoryAddressTest {
 
     /** What was typed for one command goes before what the context file has. */
     @Test
-    void shouldAddTheSettingsOfTheSamePlace() {
+    void shouldMergeSettingsOfSameLocation() {
         RepositoryAddress known = new RepositoryAddress("s3://b/p?endpoint=https://minio:9000&region=a");
 
         assertThat(new RepositoryAddress("s3://b/p?as_of=2h%20ago&region=b")
-                        .over(known)
+                        .withDefaultsFrom(known)
                         .settings())
                 .containsOnly(
                         Map.entry("endpoint", "https://minio:9000"),
@@ -63,11 +63,11 @@ class RepositoryAddressTest {
     }
 
     @Test
-    void shouldNotTakeOrRepeatAPassword() {
+    void shouldRejectPasswordWithoutEchoingIt() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new RepositoryAddress("sftp://joe:hunter2@host/srv"))
                 .withMessageContaining("password")
                 .withMessageNotContaining("hunter2");
-        assertThat(new RepositoryAddress("sftp://joe@host:2222/srv").place()).isEqualTo("joe@host:2222/srv");
+        assertThat(new RepositoryAddress("sftp://joe@host:2222/srv").location()).isEqualTo("joe@host:2222/srv");
     }
 }

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TildeExpanderTest {
     @Test
-    void shouldNameBothPathsWhereADirectoryIsCalledTilde(@TempDir Path here) throws Exception {
+    void shouldWarnWithBothPathsWhenDirectoryIsNamedTilde(@TempDir Path here) throws Exception {
         String meant = TildeExpander.text("~/backups", here);
         Path literal = Files.createDirectories(here.resolve("~/backups"));
         List<String> warnings = new ArrayList<>();
 
         assertThat(TildeExpander.text("~/backups", here)).isEqualTo("~/backups");
-        TildeExpander.warn(warnings::add);
-        TildeExpander.warn(warnings::add);
+        TildeExpander.flushWarnings(warnings::add);
+        TildeExpander.flushWarnings(warnings::add);
 
         assertThat(warnings).singleElement().asString().contains(literal.toString(), meant);
     }

@@ -61,7 +61,7 @@ final class HostDataMoverTest {
     /** As version 1.1 says it, and as a shell says that there is none. */
     @ParameterizedTest
     @ValueSource(strings = {"echo \"raftkv-agent: Unmatched arguments (see --help)\" >&2; exit 2", "exit 127"})
-    void shouldBringAHostWhatItsAgentDoesNotKnow(String script) throws IOException {
+    void shouldMoveDataWhenAgentLacksMoveCommand(String script) throws IOException {
         agent(script);
         moved().move(DataMove.SET_ASIDE);
         assertThat(place.aside().orElseThrow().resolve("old")).hasContent("x");
@@ -73,7 +73,7 @@ final class HostDataMoverTest {
     }
 
     @Test
-    void shouldSayWhyItWasNotMoved() throws IOException {
+    void shouldReportWhyMoveFailed() throws IOException {
         agent("exit 127");
         try (FileChannel agent = FileChannel.open(data.resolve("LOCK"), StandardOpenOption.WRITE)) {
             agent.lock();
@@ -88,7 +88,7 @@ final class HostDataMoverTest {
     }
 
     @Test
-    void shouldLeaveItToAnAgentThatKnowsHow() throws IOException {
+    void shouldDelegateToAgentThatSupportsMove() throws IOException {
         agent("echo \"$@\" >" + directory + "/called\necho /kept/here\n");
         assertThat(moved().move(DataMove.KEEP)).contains(Path.of("/kept/here"));
         assertThat(Files.readString(directory.resolve("called")))

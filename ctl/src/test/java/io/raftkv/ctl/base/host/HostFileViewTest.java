@@ -35,7 +35,7 @@ final class HostFileViewTest {
     }
 
     @Test
-    void shouldSeeAMountPointBeforeItIsNeeded() throws IOException {
+    void shouldDetectMountPoint() throws IOException {
         for (FileView way : List.of(files, LocalDataMover.FILES)) {
             assertThat(way.isMountPoint(Path.of("/proc"))).isTrue();
             assertThat(way.isMountPoint(data)).isFalse();
@@ -43,7 +43,7 @@ final class HostFileViewTest {
     }
 
     @Test
-    void shouldSeeWhatIsInADirectory() throws IOException {
+    void shouldDetectNonEmptyDirectory() throws IOException {
         for (String name : List.of(".hidden", "..odd", "with blank")) {
             Path only = Files.writeString(data.resolve(name), name);
             for (FileView way : List.of(files, LocalDataMover.FILES)) {
@@ -55,7 +55,7 @@ final class HostFileViewTest {
     }
 
     @Test
-    void shouldTellHowMuchThereIs() throws IOException {
+    void shouldReportUsedAndUsableBytes() throws IOException {
         Files.write(data.resolve("log"), new byte[1 << 20]);
         for (FileView way : List.of(files, LocalDataMover.FILES)) {
             assertThat(way.usedBytes(data)).isBetween(1L << 20, 2L << 20);
@@ -65,7 +65,7 @@ final class HostFileViewTest {
     }
 
     @Test
-    void shouldTellWhereALinkLeads() throws IOException {
+    void shouldResolveSymlinkTarget() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), data.resolve("LOCK"));
         assertThat(files.linkTarget(link).orElseThrow().getFileName()).hasToString("LOCK");
         assertThat(files.linkTarget(data)).isEmpty();
@@ -73,7 +73,7 @@ final class HostFileViewTest {
 
     /** What cannot be seen is not what does not exist. */
     @Test
-    void shouldNotTakeAFailureForAnAnswer() throws IOException {
+    void shouldNotTreatErrorAsMissingFile() throws IOException {
         assertThat(files.exists(data)).isTrue();
         assertThat(files.exists(directory.resolve("none").resolve("deeper"))).isFalse();
         assertThatThrownBy(() -> files.exists(data.resolve("LOCK").resolve("below a file")))
@@ -82,7 +82,7 @@ final class HostFileViewTest {
 
     /** The way there may complain of files of its own, of which the data directory is none. */
     @Test
-    void shouldNotTakeTheWordsOfTheWayThereForAnAnswer() throws IOException {
+    void shouldNotTreatSshErrorAsMissingFile() throws IOException {
         Path ssh = Files.writeString(directory.resolve("ssh"), """
                 #!/bin/sh
                 case " $* " in *" -O "*) exit 0 ;; esac

@@ -32,7 +32,7 @@ final class HostTest {
             1   | Job for raftkv.service failed because the control process exited with error code. | SERVICE_FAILED     | 1
             1   | Failed to connect to bus: No such file or directory                               | SERVICE_FAILED     | 1
             """)
-    void shouldNameWhatKeepsAServiceFromStarting(int status, String errors, HostProblem problem, int exitCode) {
+    void shouldClassifyServiceStartFailures(int status, String errors, HostProblem problem, int exitCode) {
         runner.answers(status, "", errors);
 
         assertThatThrownBy(() -> service.start(HostCommand.NO_LIMIT))
@@ -44,7 +44,7 @@ final class HostTest {
     }
 
     @Test
-    void shouldTakeAnExitStatusForAnAnswer() {
+    void shouldReturnNonzeroExitStatusWithoutThrowing() {
         runner.answers(3, "out\n", "sudo: a word in an ordinary message");
 
         CommandOutcome outcome = host.run(HostCommand.of("grep", "x"));
@@ -54,14 +54,14 @@ final class HostTest {
     }
 
     @Test
-    void shouldNotBlameSudoWhereItWasNotUsed() {
+    void shouldNotReportSudoErrorWhenSudoWasNotUsed() {
         runner.answers(1, "", "sudo: a password is required");
 
         assertThat(host.run(HostCommand.of("sh", "-c", "x")).exitStatus()).isEqualTo(1);
     }
 
     @Test
-    void shouldRefuseMoreOutputThanItKeeps() {
+    void shouldRejectOutputOverLimit() {
         runner.answers(0, "x".repeat(11), "");
 
         assertThat(host.read("/a", 11)).hasSize(11);
@@ -89,7 +89,7 @@ final class HostTest {
     }
 
     @Test
-    void shouldAskForTheJournalAndShowNoSecrets() {
+    void shouldReadJournalAndRedactSecrets() {
         runner.answers(0, "-- No entries --\nline one\nRAFTKV_JWT_SECRET=hunter22hunter22\n", "");
         List<String> lines = new java.util.ArrayList<>();
 
@@ -101,7 +101,7 @@ final class HostTest {
     }
 
     @Test
-    void shouldNotTakeAHiddenJournalForAnEmptyOne() {
+    void shouldNotTreatUnreadableJournalAsEmpty() {
         runner.answers(0, "-- No entries --\n", "Hint: You are currently not seeing messages from other users.");
 
         assertThatThrownBy(() -> service.log(LogQuery.last(1), line -> {}))

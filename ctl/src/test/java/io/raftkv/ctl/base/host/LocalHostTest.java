@@ -43,7 +43,7 @@ final class LocalHostTest {
 
     /** Else a command for a node far away would stop, start or examine what runs here. */
     @Test
-    void shouldNotTakeThisMachineForThatOfANodeElsewhere() {
+    void shouldNotTreatRemoteNodeAsLocal() {
         for (String here : List.of("http://127.0.0.1:1", "https://[::1]:1", "localhost:1", "localhost")) {
             assertThat(NodeEntry.local("here", here, directory).isLocal())
                     .as(here)
@@ -60,11 +60,11 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldStopWhatDoesNotEndWithItsChildren() throws Exception {
+    void shouldKillTimedOutProcessAndItsChildren() throws Exception {
         Path pids = directory.resolve("pids");
         HostCommand command = HostCommand.of(
                         "sh", "-c", "sleep 600 & echo $! $$ >\"$1\"; wait", "wait for children", pids.toString())
-                .within(Duration.ofSeconds(2));
+                .withTimeout(Duration.ofSeconds(2));
 
         assertThatThrownBy(() -> host.run(command)).isInstanceOfSatisfying(HostException.class, failure -> {
             assertThat(failure.problem()).isEqualTo(HostProblem.HOST_TIMEOUT);
@@ -83,21 +83,21 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldNotWaitForWhatHoldsItsOutputOpen() {
+    void shouldNotWaitForChildThatHoldsOutputOpen() {
         long start = System.nanoTime();
 
         CommandOutcome outcome = host.run(
-                HostCommand.of("sh", "-c", "echo done; sleep 30 >&2 & exit 0").within(PATIENCE));
+                HostCommand.of("sh", "-c", "echo done; sleep 30 >&2 & exit 0").withTimeout(PATIENCE));
 
         assertThat(outcome.text()).isEqualTo("done\n");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     }
 
     @Test
-    void shouldHandOnLinesAndStopWhenNobodyListens() {
+    void shouldStreamLinesAndStopWhenConsumerFails() {
         List<String> lines = new ArrayList<>();
 
-        assertThatThrownBy(() -> host.stream(HostCommand.of("yes").within(HostCommand.NO_LIMIT), line -> {
+        assertThatThrownBy(() -> host.stream(HostCommand.of("yes").withTimeout(HostCommand.NO_LIMIT), line -> {
                     lines.add(line);
                     if (lines.size() == 3) {
                         throw new UncheckedIOException(new java.io.IOException("reader gone"));
@@ -108,7 +108,7 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldPutAFileThereWithItsMode() throws Exception {
+    void shouldUploadFileWithMode() throws Exception {
         Path source = Files.writeString(directory.resolve("source"), "new");
         Path target = Files.writeString(directory.resolve("it's $(here)\n -x"), "old");
 
@@ -122,13 +122,13 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldKeepTheOldFileWhenTheNewOneDoesNotArriveWhole() throws Exception {
+    void shouldKeepOldFileWhenUploadIsIncomplete() throws Exception {
         Path source = Files.writeString(directory.resolve("source"), "all of it");
         Path target = Files.writeString(directory.resolve("target"), "old");
         HostCommand whole =
                 AtomicFileCopy.command(CopySource.of(source), HostFile.of(target.toString(), "0600"), false, PATIENCE);
 
-        CommandOutcome outcome = host.run(whole.reading(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
+        CommandOutcome outcome = host.run(whole.withInput(in -> in.write("all of".getBytes(StandardCharsets.UTF_8))));
 
         assertThat(outcome.exitStatus()).isEqualTo(AtomicFileCopy.INCOMPLETE_STATUS);
         assertThat(target).hasContent("old");
@@ -137,7 +137,7 @@ final class LocalHostTest {
 
     /** A drill starts the agent's program so: a key beyond ASCII must not make it condemn a good backup. */
     @Test
-    void shouldLetProgramsReadEveryNameAndYetSpeakEnglish() {
+    void shouldRunCommandsInUtf8WithEnglishMessages() {
         CommandOutcome letters = host.run(HostCommand.of("sh", "-c", "printf '\\303\\274' | wc -m"));
         CommandOutcome language = host.run(HostCommand.of("sh", "-c", "echo \"$LC_ALL $LANGUAGE\""));
 
@@ -146,7 +146,7 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldNameWhatIsMissing() {
+    void shouldClassifyMissingResourceErrors() {
         assertThatThrownBy(() -> host.read(directory.resolve("none").toString(), 10))
                 .isInstanceOfSatisfying(
                         HostException.class,
@@ -162,12 +162,13 @@ final class LocalHostTest {
     }
 
     @Test
-    void shouldNotReadWhatTheProgramWasNotGiven() {
+    void shouldPassOnlyExplicitInputToStdin() {
         CommandOutcome outcome = host.run(HostCommand.of("cat")
-                .reading(in -> in.write("given".getBytes(StandardCharsets.UTF_8)))
-                .within(PATIENCE));
+                .withInput(in -> in.write("given".getBytes(StandardCharsets.UTF_8)))
+                .withTimeout(PATIENCE));
 
         assertThat(outcome.text()).isEqualTo("given");
-        assertThat(host.run(HostCommand.of("cat").within(PATIENCE)).output()).isEmpty();
+        assertThat(host.run(HostCommand.of("cat").withTimeout(PATIENCE)).output())
+                .isEmpty();
     }
 }

@@ -37,7 +37,7 @@ final class LoginShellTest {
     }
 
     @Test
-    void shouldDropWhatComesBeforeTheAnswer() throws Exception {
+    void shouldDiscardLoginBanner() throws Exception {
         CommandOutcome outcome = run(
                 "printf 'Welcome!\\n{} \\002raft'; set -x", "printf '\\001\\002answer\\n'; echo reason >&2; exit 3");
 
@@ -47,20 +47,20 @@ final class LoginShellTest {
     }
 
     @Test
-    void shouldNotTakeTheReasonForASecretOfTheBanner() throws Exception {
+    void shouldNotRedactErrorAfterPasswordBanner() throws Exception {
         assertThat(run("echo 'Password:' >&2", "echo reason >&2; exit 3").errors())
                 .isEqualTo("reason");
     }
 
     @Test
-    void shouldNotTakeSilenceForAnAnswer() {
+    void shouldFailWhenLoginShellExitsBeforeCommand() {
         assertThatThrownBy(() -> run("exit 0", "echo answer"))
                 .isInstanceOf(HostException.class)
                 .hasMessageStartingWith("node1: the login shell on host1 exited before it ran sh -c echo answer");
     }
 
     @Test
-    void shouldHandOnWhyTheLoginShellRefuses() throws Exception {
+    void shouldFailWhenLoginShellRejectsAccount() throws Exception {
         CommandOutcome outcome = run("exec 2>/dev/null; echo 'This account is not available.'; exit 1", "echo answer");
 
         assertThat(outcome.isSuccess()).isFalse();

@@ -67,13 +67,13 @@ final class PosixQuotingTest {
     }
 
     @Test
-    void shouldLeaveReadableWhatNeedsNoQuotes() {
+    void shouldNotQuoteSafeArguments() {
         assertThat(PosixQuoting.line(List.of("systemctl", "start", "--", "raftkv.service")))
                 .isEqualTo("systemctl start -- raftkv.service");
     }
 
     @Test
-    void shouldRefuseWhatNoArgumentCanCarry() {
+    void shouldRejectNulInArgument() {
         assertThatThrownBy(() -> HostCommand.of("echo", "a\0b")).hasMessageContaining("NUL");
     }
 }

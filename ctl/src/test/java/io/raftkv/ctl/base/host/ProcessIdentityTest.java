@@ -7,21 +7,21 @@ import org.junit.jupiter.api.Test;
 
 final class ProcessIdentityTest {
     @Test
-    void shouldKnowItsOwnProcess() throws Exception {
+    void shouldReportCurrentProcessAsRunning() throws Exception {
         ProcessIdentity own = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
 
         assertThat(own.state()).contains(LiveProcessState.RUNNING);
     }
 
     @Test
-    void shouldBeReadAsWritten() throws Exception {
+    void shouldRoundTripThroughText() throws Exception {
         ProcessIdentity own = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
 
         assertThat(ProcessIdentity.parse(own.format())).isEqualTo(own);
     }
 
     @Test
-    void shouldTellALaterProcessWithTheSamePidApart() throws Exception {
+    void shouldDetectPidReuse() throws Exception {
         ProcessIdentity own = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
 
         assertThat(new ProcessIdentity(own.pid(), own.startTicks() + 1, own.bootId()).state())
@@ -31,7 +31,7 @@ final class ProcessIdentityTest {
     }
 
     @Test
-    void shouldSeeThatAProcessHasEnded() throws Exception {
+    void shouldDetectProcessExit() throws Exception {
         Process process = new ProcessBuilder("sleep", "600").start();
         ProcessIdentity identity = ProcessIdentity.of(process.pid()).orElseThrow();
 
@@ -41,7 +41,7 @@ final class ProcessIdentityTest {
     }
 
     @Test
-    void shouldRejectALineOfAnotherKind() {
+    void shouldRejectMalformedLine() {
         assertThatThrownBy(() -> ProcessIdentity.parse("4711")).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -12,7 +12,7 @@ final class ProgramReportTest {
 
     /** The way back to 1.1, after the host has got a newer Java. */
     @Test
-    void shouldPassOverWhatTheJvmSaysOfItsClassArchive() {
+    void shouldIgnoreJvmClassArchiveWarnings() {
         String formats = "{\"version\":\"1.1.0\",\"revision\":\"1\",\"formats\":{\"wal\":1},\"oldest\":{\"wal\":1}}";
 
         AgentBinaryReport report =
@@ -23,7 +23,7 @@ final class ProgramReportTest {
     }
 
     @Test
-    void shouldQuoteTheJvmWhereNobodyElseSpeaks() {
+    void shouldReportJvmErrorWhenThereIsNoOtherOutput() {
         assertThatThrownBy(() -> AgentBinaryReport.parse("node1", List.of(ERROR)))
                 .hasMessageContaining(ERROR);
     }

@@ -21,12 +21,12 @@ final class RedactionTest {
                 "-----BEGIN OPENSSH PRIVATE KEY-----\nhunter22\n-----END OPENSSH PRIVATE KEY-----",
                 "-----BEGIN PRIVATE KEY-----\nhunter22 cut off"
             })
-    void shouldShowNoSecret(String text) {
+    void shouldRedactSecrets(String text) {
         assertThat(HostOutputRedactor.of(text)).doesNotContain("hunter22").contains("[redacted]");
     }
 
     @Test
-    void shouldLeaveTheRestAlone() {
+    void shouldLeaveOtherTextUnchanged() {
         String line = "2026-01-01T00:00:00Z INFO KvService slow operation key=12 queue=3ms http://node1:8080/keys";
 
         assertThat(HostOutputRedactor.of(line)).isEqualTo(line);

@@ -78,12 +78,12 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldCarryHostileArgumentsUnchanged() throws Exception {
+    void shouldPassHostileArgumentsUnchanged() throws Exception {
         List<String> arguments = new ArrayList<>(List.of("printf", "%s\\0"));
         arguments.addAll(PosixQuotingTest.HOSTILE);
         try (Hosts hosts = hosts()) {
             CommandOutcome outcome =
-                    hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.NOTHING, PATIENCE));
+                    hosts.host(node("node1")).run(new HostCommand(arguments, false, CommandInput.EMPTY, PATIENCE));
 
             assertThat(List.of(outcome.text().split("\0", -1)).subList(0, PosixQuotingTest.HOSTILE.size()))
                     .isEqualTo(PosixQuotingTest.HOSTILE);
@@ -91,11 +91,11 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldTellStatusOutputAndErrorsApart() throws Exception {
+    void shouldSeparateExitStatusStdoutAndStderr() throws Exception {
         try (Hosts hosts = hosts()) {
             CommandOutcome outcome = hosts.host(node("node1"))
                     .run(HostCommand.of("sh", "-c", "cat; echo out; echo token=hunter22 >&2; exit 7")
-                            .reading(in -> in.write("given\n".getBytes(StandardCharsets.UTF_8))));
+                            .withInput(in -> in.write("given\n".getBytes(StandardCharsets.UTF_8))));
 
             assertThat(outcome.exitStatus()).isEqualTo(7);
             assertThat(outcome.text()).isEqualTo("given\nout\n");
@@ -190,7 +190,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldNotComeInWithAWrongKey() throws Exception {
+    void shouldFailAuthenticationWithWrongKey() throws Exception {
         try (Hosts hosts = hosts(server.clientConfiguration("stranger", known, server.port()))) {
             assertProblem(
                     HostProblem.HOST_ACCESS_DENIED,
@@ -199,7 +199,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldNotTrustAKeyThatItDoesNotKnowWhateverTheUserPrefers() throws Exception {
+    void shouldRejectUnknownHostKeyRegardlessOfUserConfig() throws Exception {
         try (Hosts hosts = hosts(server.clientConfiguration("user", "nobody", server.port()))) {
             assertProblem(
                     HostProblem.HOST_KEY_UNKNOWN,
@@ -209,7 +209,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldNotTrustAnotherKeyThanBefore() throws Exception {
+    void shouldRejectChangedHostKey() throws Exception {
         String other = server.knownBy("stranger");
         try (Hosts hosts = hosts(server.clientConfiguration("user", other, server.port()))) {
             assertProblem(
@@ -219,7 +219,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldGiveUpACommandThatHangsAndGoOnAfterwards() throws Exception {
+    void shouldTimeOutHungCommandAndRemainUsable() throws Exception {
         try (Hosts hosts = hosts()) {
             Host host = hosts.host(node("node1"));
             host.run(HostCommand.of("true"));
@@ -227,7 +227,7 @@ final class SshCommandRunnerIT {
 
             assertProblem(
                     HostProblem.HOST_TIMEOUT,
-                    () -> host.run(HostCommand.of("sleep", "97").within(Duration.ofSeconds(1))));
+                    () -> host.run(HostCommand.of("sleep", "97").withTimeout(Duration.ofSeconds(1))));
 
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
             assertThat(host.run(HostCommand.of("echo", "on")).text()).isEqualTo("on\n");
@@ -235,7 +235,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldGiveUpAHostThatAcceptsAndSaysNothing() throws Exception {
+    void shouldTimeOutWhenHostAcceptsButNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 Hosts hosts = hosts(server.clientConfiguration("user", known, silent.getLocalPort()))) {
             Host host = hosts.host(node("node1"));
@@ -246,12 +246,12 @@ final class SshCommandRunnerIT {
                     .isBetween(Duration.ofSeconds(8), Duration.ofSeconds(25));
             assertProblem(
                     HostProblem.HOST_TIMEOUT,
-                    () -> host.run(HostCommand.of("true").within(Duration.ofMillis(500))));
+                    () -> host.run(HostCommand.of("true").withTimeout(Duration.ofMillis(500))));
         }
     }
 
     @Test
-    void shouldNameAHostThatIsNotThere() throws Exception {
+    void shouldReportUnreachableHost() throws Exception {
         try (Hosts hosts = hosts(server.clientConfiguration("user", known, SshServer.freePort()))) {
             assertProblem(
                     HostProblem.HOST_UNREACHABLE,
@@ -265,7 +265,7 @@ final class SshCommandRunnerIT {
     }
 
     @Test
-    void shouldNotTakeAHostForAnOption() {
+    void shouldNotInterpretHostNameAsOption() {
         assertThatThrownBy(() -> node("-oProxyCommand=touch pwned")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> node("n1\n-v")).isInstanceOf(IllegalArgumentException.class);
         SshCommandRunner ssh = new SshCommandRunner(
@@ -283,7 +283,7 @@ final class SshCommandRunnerIT {
         "ssh://u@host:2222, u, host, 2222",
         "u@::1, u, ::1, 22"
     })
-    void shouldTakeEveryFormOfAddress(String address, String user, String host, int port) throws Exception {
+    void shouldAcceptEveryAddressForm(String address, String user, String host, int port) throws Exception {
         SshCommandRunner ssh = new SshCommandRunner(
                 "n",
                 address,

@@ -26,7 +26,7 @@ final class SshConnectionsTest {
     }
 
     @Test
-    void shouldFitIntoTheDirectoryOfALoginSession() throws Exception {
+    void shouldFitSocketPathInRuntimeDirectory() throws Exception {
         Path session = Files.createDirectory(
                 Path.of(String.format("/tmp/%09d", ProcessHandle.current().pid())));
         try {
@@ -41,7 +41,7 @@ final class SshConnectionsTest {
     }
 
     @Test
-    void shouldGoElsewhereWhenThePathWouldBeTooLongOrNotTakenAsItIs() throws Exception {
+    void shouldFallBackToTmpWhenPathIsTooLongOrWouldBeExpanded() throws Exception {
         Path tooLong = Files.createDirectory(home.resolve("a-directory-with-quite-a-long-name"));
         Path expanded = Files.createDirectory(
                 Path.of("/tmp/%h" + ProcessHandle.current().pid()));

@@ -37,7 +37,7 @@ final class SshFailureTest {
             deploy@n1: Permission denied (publickey).                                    | HOST_ACCESS_DENIED | 5
             Received disconnect from 10.0.0.1 port 22:2: Too many authentication failures | HOST_ACCESS_DENIED | 5
             """)
-    void shouldNameWhatSshSays(String message, HostProblem problem, int exitCode) {
+    void shouldClassifySshErrors(String message, HostProblem problem, int exitCode) {
         HostException failure =
                 SshFailureClassifier.of("node1", "n1", "n1", "Authorized users only.\n" + message + "\n");
 
@@ -49,7 +49,7 @@ final class SshFailureTest {
     }
 
     @Test
-    void shouldTellAChangedKeyFromAnUnknownOne() {
+    void shouldDistinguishChangedHostKeyFromUnknownKey() {
         HostException failure = SshFailureClassifier.of("node1", "n1", "n1", CHANGED);
 
         assertThat(failure.problem()).isEqualTo(HostProblem.HOST_KEY_CHANGED);
@@ -57,7 +57,7 @@ final class SshFailureTest {
     }
 
     @Test
-    void shouldPassOnWhatItDoesNotKnow() {
+    void shouldPassThroughUnrecognizedError() {
         HostException failure =
                 SshFailureClassifier.of("node1", "n1", "n1", "Bad owner or permissions on /home/d/.ssh/config\n");
 
@@ -66,13 +66,13 @@ final class SshFailureTest {
     }
 
     @Test
-    void shouldTakeSilenceForALostConnection() {
+    void shouldTreatEmptyStderrAsLostConnection() {
         assertThat(SshFailureClassifier.of("node1", "n1", "n1", ""))
                 .hasMessage("node1: n1 is unreachable over SSH: the connection was lost");
     }
 
     @Test
-    void shouldTellClassesOfProblemsApartByExitCode() {
+    void shouldUseDistinctExitCodesForProblemClasses() {
         assertThat(Arrays.stream(HostProblem.values()).map(HostProblem::exitCode))
                 .contains(ExitCode.UNREACHABLE, ExitCode.HOST_NOT_TRUSTED, ExitCode.SUDO_REFUSED, ExitCode.TIMEOUT)
                 .doesNotContain(ExitCode.OK);

@@ -89,13 +89,13 @@ final class FakeOperationTarget {
         }
 
         @Override
-        public boolean isProven() {
+        public boolean isComplete() {
             return has(itsMarks.get(itsMarks.size() - 1));
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            if (isProven()) {
+        public void execute(ProgressListener listener) throws IOException {
+            if (isComplete()) {
                 throw new AssertionError(name + " is carried out though its proof holds");
             }
             actions.add(name);

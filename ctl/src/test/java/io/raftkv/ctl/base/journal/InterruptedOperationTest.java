@@ -28,7 +28,7 @@ final class InterruptedOperationTest {
     private static final int DIE_AT_MAX = 14;
 
     @Test
-    void shouldEndAsAnUninterruptedRunWhenItIsResumed() {
+    void shouldMatchUninterruptedRunAfterResume() {
         Campaign.of("operations interrupted and resumed", 2_000, 200_000).forEachSeed(seed -> {
             Life life = new Life(seed);
             life.interruptSometimes(false);
@@ -43,7 +43,7 @@ final class InterruptedOperationTest {
     }
 
     @Test
-    void shouldBeAsBeforeWhenItIsAborted() {
+    void shouldRestoreInitialStateAfterAbort() {
         Campaign.of("operations interrupted and aborted", 2_000, 200_000).forEachSeed(seed -> {
             Life life = new Life(seed);
             List<String> before = life.world.marks();
@@ -121,7 +121,7 @@ final class InterruptedOperationTest {
         void carryOut() throws IOException {
             try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
-                    run(open).carryOut();
+                    run(open).execute();
                 }
             }
         }
@@ -129,7 +129,7 @@ final class InterruptedOperationTest {
         void takeBack() throws IOException {
             try (LockedOperation open = open()) {
                 if (open.operation().ended().isEmpty()) {
-                    run(open).takeBack(operator());
+                    run(open).rollBack(operator());
                 }
             }
         }

@@ -16,7 +16,7 @@ final class JournalDamageTest {
     private static final Path GOLDEN = Path.of("src/test/resources/testdata/operation-v1/9f2c.journal");
 
     @Test
-    void shouldReadTheWholeLinesOfAJournalThatWasCutAnywhere() throws IOException {
+    void shouldReadCompleteLinesOfJournalTruncatedAtAnyOffset() throws IOException {
         byte[] whole = Files.readAllBytes(GOLDEN);
         List<JournalRecord> all = JournalCodec.decode(GOLDEN, whole).records();
         for (int length = 0; length <= whole.length; length++) {
@@ -37,7 +37,7 @@ final class JournalDamageTest {
     }
 
     @Test
-    void shouldNameTheLineOfEveryFlippedByteBeforeTheLastOne() throws IOException {
+    void shouldReportLineOfAnyCorruptByteBeforeLastLine() throws IOException {
         byte[] whole = Files.readAllBytes(GOLDEN);
         int lastLine = lastLine(whole);
         for (int at = 0; at < lastLine - 1; at++) {
@@ -52,7 +52,7 @@ final class JournalDamageTest {
     }
 
     @Test
-    void shouldTakeADamagedLastLineAsNeverWritten() throws IOException {
+    void shouldIgnoreDamagedLastLine() throws IOException {
         byte[] whole = Files.readAllBytes(GOLDEN);
         int records = JournalCodec.decode(GOLDEN, whole).records().size();
         for (int at = lastLine(whole); at < whole.length; at++) {
@@ -63,7 +63,7 @@ final class JournalDamageTest {
     }
 
     @Test
-    void shouldNameARecordOfANewerVersion() {
+    void shouldReportUnknownRecordType() {
         String json = "{\"type\":\"teleported\"}";
         java.util.zip.CRC32C crc = new java.util.zip.CRC32C();
         crc.update(json.getBytes(java.nio.charset.StandardCharsets.UTF_8));

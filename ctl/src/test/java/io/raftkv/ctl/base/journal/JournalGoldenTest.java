@@ -83,7 +83,7 @@ final class JournalGoldenTest {
     }
 
     @Test
-    void shouldWriteTheSameBytesToday() throws IOException {
+    void shouldWriteBytesIdenticalToGoldenFile() throws IOException {
         assertThat(written()).isEqualTo(Files.readAllBytes(GOLDEN));
     }
 }

@@ -44,13 +44,13 @@ final class OperationExecutorTest {
         }
 
         @Override
-        public boolean isProven() throws IOException {
-            return step.isProven();
+        public boolean isComplete() throws IOException {
+            return step.isComplete();
         }
 
         @Override
-        public void act(ProgressListener listener) throws IOException {
-            step.act(listener);
+        public void execute(ProgressListener listener) throws IOException {
+            step.execute(listener);
         }
 
         @Override
@@ -60,7 +60,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldEndAsAbortedWhenItCouldNotEvenBegin() throws IOException {
+    void shouldAbortWhenFirstPreconditionFails() throws IOException {
         LockedOperation open = begin(new Changed("a") {
             @Override
             public void requireReady() {
@@ -76,16 +76,16 @@ final class OperationExecutorTest {
 
     /** Killed right after it began: what was done before that, nobody else would take back. */
     @Test
-    void shouldAlwaysTakeBackWhatBeganEarly() throws IOException {
+    void shouldAlwaysRollBackStepThatStartedEarly() throws IOException {
         List<String> undone = new ArrayList<>();
         LockedOperation open = begin(new Changed("a") {
             @Override
-            public boolean isBegunEarly() {
+            public boolean hasPriorEffect() {
                 return true;
             }
 
             @Override
-            public boolean isProven() throws IOException {
+            public boolean isComplete() throws IOException {
                 throw new IOException("no answer");
             }
 
@@ -104,11 +104,11 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldTakeAFailedActionAsDoneWhenItsProofHolds() throws IOException {
+    void shouldTreatFailedActionAsDoneWhenPostconditionHolds() throws IOException {
         LockedOperation open = begin(new Changed("a") {
             @Override
-            public void act(ProgressListener listener) throws IOException {
-                super.act(listener);
+            public void execute(ProgressListener listener) throws IOException {
+                super.execute(listener);
                 throw new IOException("connection lost");
             }
         });
@@ -117,10 +117,10 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldNotTakeAnActionAsDoneThatDoesNotShow() throws IOException {
+    void shouldFailStepWhosePostconditionDoesNotHold() throws IOException {
         LockedOperation open = begin(new Changed("a") {
             @Override
-            public void act(ProgressListener listener) {}
+            public void execute(ProgressListener listener) {}
         });
 
         assertThatThrownBy(() -> carryOut(open, () -> false)).hasMessageContaining("did not have the expected effect");
@@ -130,17 +130,17 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldNeitherRepeatNorSkipAStepWhoseProofCannotBeTold() throws IOException {
+    void shouldNeitherRepeatNorSkipStepThatCannotBeVerified() throws IOException {
         Step cannotTell = new Changed("b") {
             @Override
-            public boolean isProven() throws IOException {
+            public boolean isComplete() throws IOException {
                 throw new IOException("no answer");
             }
         };
         LockedOperation open = begin(world.step("a", List.of("a")), cannotTell, world.step("c", List.of("c")));
 
         OperationExecutor run = run(last, open, () -> false);
-        assertThatThrownBy(run::carryOut).hasMessage("no answer");
+        assertThatThrownBy(run::execute).hasMessage("no answer");
 
         assertThat(world.actions()).containsExactly("a");
         assertThat(open.operation().ended()).isEmpty();
@@ -148,7 +148,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldStopBetweenTwoStepsAndGoOnThere() throws IOException {
+    void shouldStopBetweenStepsAndResume() throws IOException {
         LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
 
@@ -160,7 +160,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldGoBackToAStepWhoseEffectWasLost() throws IOException {
+    void shouldRepeatStepWhoseEffectWasLost() throws IOException {
         LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
         carryOut(open, () -> asked.incrementAndGet() > 1);
@@ -172,7 +172,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldOnlyGoBackOnceItIsBeingAborted() throws IOException {
+    void shouldRefuseResumeAfterAbortHasStarted() throws IOException {
         Step stuck = new Changed("a") {
             @Override
             public UndoResult undo(ProgressListener listener) throws IOException {
@@ -193,7 +193,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldTakeBackTheRestAndNameWhatCannotBe() throws IOException {
+    void shouldRollBackOtherStepsAndReportIrreversibleOnes() throws IOException {
         Step forGood = new Changed("b") {
             @Override
             public UndoResult undo(ProgressListener listener) {
@@ -212,7 +212,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldNotTakeBackWhatWasThereBefore() throws IOException {
+    void shouldNotRollBackPreexistingState() throws IOException {
         world.add("a");
         LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         AtomicInteger asked = new AtomicInteger();
@@ -224,7 +224,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldRefuseStepsThatItDidNotBeginWith() throws IOException {
+    void shouldRejectStepsThatDifferFromJournal() throws IOException {
         LockedOperation open = begin(world.step("a", List.of("a")));
 
         assertThatThrownBy(() -> run(procedure(world.step("b", List.of("b"))), open, () -> false))
@@ -233,7 +233,7 @@ final class OperationExecutorTest {
     }
 
     @Test
-    void shouldDoNothingMoreWhenTheJournalCannotBeWritten() throws IOException {
+    void shouldStopWhenJournalCannotBeWritten() throws IOException {
         LockedOperation open = begin(world.step("a", List.of("a")), world.step("b", List.of("b")));
         disk.failForceAfter(1);
 
@@ -258,11 +258,11 @@ final class OperationExecutorTest {
     }
 
     private ExecutionOutcome carryOut(LockedOperation open, BooleanSupplier stop) throws IOException {
-        return run(last, open, stop).carryOut();
+        return run(last, open, stop).execute();
     }
 
     private void takeBack(LockedOperation open) throws IOException {
-        run(last, open, () -> false).takeBack(EVA);
+        run(last, open, () -> false).rollBack(EVA);
     }
 
     private static OperationExecutor run(Procedure procedure, LockedOperation open, BooleanSupplier stop) {

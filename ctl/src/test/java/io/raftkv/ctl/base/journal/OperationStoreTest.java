@@ -46,7 +46,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldKeepEverythingForItsOwnerOnly() throws IOException {
+    void shouldUseOwnerOnlyPermissions() throws IOException {
         begin("a").close();
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(ops)))
@@ -60,7 +60,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldGiveShortIdsThatNobodyHas() throws IOException {
+    void shouldGenerateShortUniqueIds() throws IOException {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             LockedOperation open = begin("subject " + i);
@@ -72,7 +72,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldRefuseAnotherOperationOnTheSameSubjectUntilItIsOver() throws IOException {
+    void shouldRefuseOperationWhileAnotherOnSameSubjectIsUnfinished() throws IOException {
         LockedOperation open = begin("context prod");
         String id = open.operation().id();
 
@@ -90,7 +90,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldLetOneProcessAtATimeGoOn() throws IOException {
+    void shouldAllowOnlyOneProcessToOpenOperation() throws IOException {
         String id = begin("a").operation().id(); // still open
 
         assertThatThrownBy(() -> store.open(id, message -> {}))
@@ -101,7 +101,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldTakeOverFromADeadProcessAndSaySo() throws IOException {
+    void shouldTakeOverFromDeadProcessAndReportIt() throws IOException {
         LockedOperation open = begin("a");
         String id = open.operation().id();
         open.close();
@@ -122,7 +122,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldForgetOldEndedOperationsAndNeverUnfinishedOnes() throws IOException {
+    void shouldPruneOldFinishedOperationsAndKeepUnfinishedOnes() throws IOException {
         String unfinished = ended("unfinished", false);
         List<String> old = List.of(ended("1", true), ended("2", true));
         now = START.plus(Duration.ofDays(31));
@@ -142,7 +142,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldListADamagedJournalAndForgetOneThatNeverBegan() throws IOException {
+    void shouldListDamagedJournalAndDeleteUnstartedOne() throws IOException {
         String damaged = ended("a", true);
         Path journal = ops.resolve(damaged + ".journal");
         byte[] bytes = Files.readAllBytes(journal);
@@ -157,7 +157,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldKnowNoOtherFileAsAnOperation() throws IOException {
+    void shouldRejectInvalidOrUnknownOperationIds() throws IOException {
         begin("a").close();
         for (String id : List.of("../ops", "", "*", "9F2C", "9f2c.journal", "zzzz", "0000")) {
             assertThatThrownBy(() -> store.open(id, message -> {}))
@@ -168,7 +168,7 @@ final class OperationStoreTest {
     }
 
     @Test
-    void shouldGoOnBehindATornTail() throws IOException {
+    void shouldAppendAfterTornTail() throws IOException {
         LockedOperation open = begin("a");
         String id = open.operation().id();
         open.close();
@@ -208,6 +208,6 @@ final class OperationStoreTest {
                 Json.mapper().createObjectNode(),
                 List.of(new FakeOperationTarget(1, 0).step("only", List.of("mark"))),
                 List.of());
-        return store.begin(procedure, store.freeId(), "prod", EVA, "1.0.0");
+        return store.begin(procedure, store.newId(), "prod", EVA, "1.0.0");
     }
 }

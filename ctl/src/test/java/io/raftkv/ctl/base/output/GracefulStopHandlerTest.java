@@ -69,7 +69,7 @@ final class GracefulStopHandlerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"INT", "TERM", "HUP"})
-    void shouldAskToStopAtTheFirstAndEndAtTheSecond(String name) {
+    void shouldRequestStopOnFirstSignalAndExitOnSecond(String name) {
         if (isIgnoredByWhoStartedUs(name)) {
             System.out.println(name + " is ignored here (nohup, or a background job): no program of Java can hear it");
             return;
@@ -89,7 +89,7 @@ final class GracefulStopHandlerTest {
     }
 
     @Test
-    void shouldLeaveSignalsAloneWhenTheWorkIsOver() {
+    void shouldNotInterceptSignalsAfterClose() {
         GracefulStopHandler stop = new GracefulStopHandler(output);
         stop.close();
 
@@ -101,7 +101,7 @@ final class GracefulStopHandlerTest {
     }
 
     @Test
-    void shouldGiveTheSignalsBackToWhoeverHadThemBefore() {
+    void shouldRestorePreviousSignalHandlers() {
         try (GracefulStopHandler outer = new GracefulStopHandler(output)) {
             try (GracefulStopHandler inner = new GracefulStopHandler(output)) {
                 assertThat(inner.getAsBoolean()).isFalse();

@@ -41,7 +41,7 @@ final class HumanTimeTest {
         "2026-12-01 9:30:05.5, 2026-12-01T08:30:05.500Z",
         "21.12.2026 14:30, 2026-12-21T13:30:00Z",
     })
-    void shouldReadWhatPeopleWrite(String text, Instant expected) {
+    void shouldParseCommonTimeFormats(String text, Instant expected) {
         assertThat(HumanTime.parse(text, NOW, BERLIN)).isEqualTo(expected);
     }
 
@@ -57,7 +57,7 @@ final class HumanTimeTest {
                 "1766000000",
                 "999999999999d ago"
             })
-    void shouldRefuseWhatIsNoTime(String text) {
+    void shouldRejectInvalidTime(String text) {
         assertThatThrownBy(() -> HumanTime.parse(text, NOW, BERLIN)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -75,12 +75,12 @@ final class HumanTimeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "5M", "5 apples", "m", "5m x", "99999999999999999999s"})
-    void shouldRefuseWhatIsNoDuration(String text) {
+    void shouldRejectInvalidDuration(String text) {
         assertThatThrownBy(() -> HumanDuration.parse(text)).hasMessageContaining("is not a duration");
     }
 
     @Test
-    void shouldNotGuessWhereTheClocksAreChanged() {
+    void shouldRejectAmbiguousOrNonexistentDstTime() {
         assertThatThrownBy(() -> HumanTime.parse("2026-10-25 02:30", NOW, BERLIN))
                 .hasMessageContaining("twice");
         assertThatThrownBy(() -> HumanTime.parse("2026-03-29 02:30", NOW, BERLIN))

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class MarkdownTest {
     @Test
-    void shouldKeepTextText() {
+    void shouldEscapeMarkdownSyntax() {
         assertThat(Markdown.escape("<b>*a*</b> [x](http://y) `c` _d_ NO_LEADER\n"))
                 .isEqualTo("\\<b\\>\\*a\\*\\</b\\> \\[x\\](http\\://y) \\`c\\` \\_d\\_ NO_LEADER\\\\n");
         assertThat(Markdown.escape("    - a")).isEqualTo("\\- a");
@@ -25,7 +25,7 @@ final class MarkdownTest {
                 .table(table)
                 .item("one")
                 .item("two")
-                .sentence(0, "The ", "end.");
+                .wrappedLine(0, "The ", "end.");
 
         assertThat(String.join("\n", report.markdown())).isEqualTo("""
                 # Keys

@@ -52,7 +52,7 @@ final class OutputTest {
     }
 
     @Test
-    void shouldShowControlCharactersInsteadOfObeyingThem() {
+    void shouldEscapeControlCharacters() {
         output(OutputFormat.TABLE, true, 80).print(report());
         output(OutputFormat.NAME, true, 80).print(report());
 
@@ -63,16 +63,16 @@ final class OutputTest {
 
     /** Readers of YAML 1.1 take a lone equals sign for something else than text. */
     @Test
-    void shouldQuoteTextThatYamlTakesForSomethingElse() {
+    void shouldQuoteAmbiguousYamlStrings() {
         output(OutputFormat.YAML, false, 80).print(CommandReport.of("Key", Map.of("value", "=")));
 
         assertThat(text(out)).contains("value: '='");
     }
 
     @Test
-    void shouldBreakSentencesBetweenWordsWhereTheTerminalEnds() {
+    void shouldWrapWordsAtTerminalWidth() {
         CommandReport report = CommandReport.of("Finding", Map.of())
-                .sentence(5, Cell.of("FAIL ", TextStyle.BAD), "NODE_DOWN node1: ", "it does not answer");
+                .wrappedLine(5, Cell.of("FAIL ", TextStyle.BAD), "NODE_DOWN node1: ", "it does not answer");
 
         output(OutputFormat.TABLE, true, 30).print(report);
 
@@ -83,7 +83,7 @@ final class OutputTest {
     void shouldNotWidenAColumnForARemarkBetweenRows() {
         Table table = Table.withHeadings("KEY", "SIZE")
                 .row("a", 1)
-                .remark("nothing is known here")
+                .spanningRow("nothing is known here")
                 .row("b", 2);
 
         output(OutputFormat.TABLE, true, 80)
@@ -93,14 +93,14 @@ final class OutputTest {
     }
 
     @Test
-    void shouldShowThemInMessagesThatMayHaveSeveralLines() {
+    void shouldEscapeControlCharactersInMultilineMessages() {
         Output output = output(OutputFormat.TABLE, true, 80);
-        output.say(HOSTILE + "\n\tat");
+        output.info(HOSTILE + "\n\tat");
         output.done(HOSTILE);
         output.failed(HOSTILE);
         output.warn(HOSTILE);
-        output.detail(HOSTILE);
-        output.ask(HOSTILE);
+        output.verbose(HOSTILE);
+        output.prompt(HOSTILE);
         output.printLine(HOSTILE);
 
         assertThat(text(out)).isEqualTo(SEEN + "\n");
@@ -109,16 +109,16 @@ final class OutputTest {
     }
 
     @Test
-    void shouldGiveProgramsTheTextItself() {
+    void shouldPreserveTextInMachineReadableOutput() {
         output(OutputFormat.JSON, false, 80).print(report());
-        output(OutputFormat.JSON, false, 80).raw("\033".getBytes(StandardCharsets.UTF_8));
+        output(OutputFormat.JSON, false, 80).writeRaw("\033".getBytes(StandardCharsets.UTF_8));
 
         assertThat(text(out)).contains('"' + SEEN + '"').endsWith("\033");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {20, 40, 200})
-    void shouldNotLetAMovingLineWrap(int columns) {
+    void shouldFitProgressLineToTerminalWidth(int columns) {
         try (ProgressBar progress = output(OutputFormat.TABLE, false, columns)
                 .progress("reading /var/backups/raftkv/größe/日本/2026-01-01.rkv", 1000)) {
             progress.advance(500);
@@ -135,7 +135,7 @@ final class OutputTest {
     }
 
     @Test
-    void shouldKnowADumbTerminalByItsName(@TempDir Path home) {
+    void shouldDetectDumbTerminalFromTermVariable(@TempDir Path home) {
         assertThat(CtlRun.with(home).terminal().run("kv").err()).contains("\033");
         assertThat(CtlRun.with(home)
                         .terminal()
@@ -147,23 +147,23 @@ final class OutputTest {
     }
 
     @Test
-    void shouldOnlyAddTextOnADumbTerminal() {
+    void shouldUseNoColorOrAnimationOnDumbTerminal() {
         Output output = output(OutputFormat.TABLE, true, 80);
-        output.printNext(CommandReport.of("Key", Map.of()).line(Cell.of("bad", TextStyle.BAD)));
+        output.printRefreshed(CommandReport.of("Key", Map.of()).line(Cell.of("bad", TextStyle.BAD)));
         output.warn("bad");
         ProgressBar progress = output.waiting("stopping node2");
         progress.close();
 
         assertThat(text(out)).isEqualTo("bad\n");
         assertThat(text(err)).isEqualTo("warning: bad\n");
-        assertThat(progress.isMoving()).isFalse();
+        assertThat(progress.isAnimated()).isFalse();
     }
 
     @Test
-    void shouldLeaveOutSpareColumnsUntilATableFits() {
+    void shouldDropOptionalColumnsUntilTableFits() {
         Table table = Table.withHeadings("NODE", "WAL", "STATE", "DISK")
                 .row("kv-1.frankfurt.example", "1.2GiB", "up", "41%")
-                .sparing("WAL", "DISK");
+                .withOptionalColumns("WAL", "DISK");
 
         output(OutputFormat.TABLE, false, 35)
                 .print(CommandReport.of("Nodes", "none").table(table));
@@ -174,7 +174,7 @@ final class OutputTest {
     }
 
     @Test
-    void shouldRefuseASizeThatCanMeanTwoThings() {
+    void shouldRejectAmbiguousSize() {
         for (String size : List.of("1.000 MB", "1,000MB", "20.480KiB")) {
             assertThatThrownBy(() -> HumanSize.parse(size)).hasMessageContaining("is ambiguous");
         }

@@ -44,12 +44,12 @@ final class TimeRangeTest {
         "12-17T09:00, 2026-12-17T01:00:00.000Z, 2026-12-17T03:00:00+01:00, 12-17T02:00, 12-17T03:00",
         "03-29T09:00, 02:30, 04:00, 03-29T03:00, 03-29T04:00"
     })
-    void shouldReadBothEndsAsTheyAreMeant(String now, String since, String until, String start, String end) {
+    void shouldParseSinceAndUntil(String now, String since, String until, String start, String end) {
         assertThat(parse(now, since, until)).isEqualTo(new TimeRange(at(start), at(end)));
     }
 
     @Test
-    void shouldCoverBothTimesOfAnHourThatComesTwice() {
+    void shouldCoverBothOccurrencesOfRepeatedDstHour() {
         assertThat(parse("10-25T09:00", "02:00", "02:30").length()).isEqualTo(Duration.ofMinutes(90));
     }
 
@@ -61,7 +61,7 @@ final class TimeRangeTest {
         "2026-02-30, , --since: '2026-02-30' is not a valid date",
         "1h, soon, --until: 'soon' is not a time"
     })
-    void shouldRefuseWhatIsNoStretch(String since, String until, String reason) {
+    void shouldRejectInvalidTimeRange(String since, String until, String reason) {
         assertThatThrownBy(() -> parse("12-17T09:00", since, until)).hasMessageContaining(reason);
     }
 }

@@ -40,7 +40,7 @@ final class AccessIT {
 
     @Test
     @Tag("smoke")
-    void shouldGiveAccessAndTakeItBackThroughARestoreAndTheLossOfAllTokens() throws Exception {
+    void shouldGrantAndRevokeAccessAcrossRestoreAndLossOfAllTokens() throws Exception {
         program = new KillableCtl(home, new Random());
         program.succeed("playground", "start");
         program.succeed("context", "use", "playground");
@@ -53,7 +53,7 @@ final class AccessIT {
         program.succeed("kv", "put", "wages/a", "1");
 
         String billing = create("billing", "--write", "billing/", "--read", "shared/");
-        shouldReachOnlyItsKeys(billing);
+        shouldRestrictTokenToItsPrefixes(billing);
         String before = "--token-file=" + Files.copy(secrets.resolve("billing"), secrets.resolve("before"));
         program.succeed(
                 "token",
@@ -83,8 +83,8 @@ final class AccessIT {
                 .startsWith("1");
 
         shouldNameTheNodeThatMissesARevocation();
-        shouldLetRootInAgain();
-        shouldHaveLeftNoSecretBehind();
+        shouldLetRootRecoverAccess();
+        shouldNotLeakSecretsToFiles();
     }
 
     private void close() throws IOException {
@@ -116,7 +116,7 @@ final class AccessIT {
         return "--token-file=" + file;
     }
 
-    private void shouldReachOnlyItsKeys(String billing) {
+    private void shouldRestrictTokenToItsPrefixes(String billing) {
         program.succeed("kv", "put", "billing/a", "1", billing);
         assertThat(program.succeed("kv", "export", "-", "--prefix", "billing/", billing)
                         .out())
@@ -135,7 +135,7 @@ final class AccessIT {
         assertThat(revoked.err()).contains("raftkvctl node stop node3");
     }
 
-    private void shouldLetRootInAgain() {
+    private void shouldLetRootRecoverAccess() {
         String own = program.succeed("whoami", "-o", "name").out().strip();
         program.ctl("token", "revoke", own, "--yes");
         assertThat(program.ctl("whoami").code()).isEqualTo(ExitCode.ACCESS_DENIED);
@@ -149,7 +149,7 @@ final class AccessIT {
         assertThat(program.succeed("token", "list", "-o", "name").outLines()).containsExactlyInAnyOrder("later", own);
     }
 
-    private void shouldHaveLeftNoSecretBehind() throws IOException {
+    private void shouldNotLeakSecretsToFiles() throws IOException {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(
                             path -> path.toString().matches(".*(log|jsonl?|yaml|audit.*)") && Files.isRegularFile(path))

@@ -73,7 +73,7 @@ final class AccessMigrationIT {
     }
 
     @Test
-    void shouldCloseAndOpenWithoutAnErrorAtTheClients() throws Exception {
+    void shouldEnableAndDisableSecurityWithoutClientErrors() throws Exception {
         program.succeed("playground", "start", "--nodes", String.valueOf(Campaign.scaled(3, 5)));
         program.succeed("context", "use", "playground");
         Map<String, String> agents = program.agents();
@@ -84,7 +84,7 @@ final class AccessMigrationIT {
                 .toList();
         try (VerifiedClients clients = VerifiedClients.start(servers, VerifiedClients.QUIET, random.nextLong())) {
             whileWriting(Context.of("before", plain), () -> killedAndResumed(2, "access", "enable"));
-            shouldWaitForTheClientsThatItNames();
+            shouldListAndWaitForInsecureClients();
 
             Path ca = home.resolve("config/raftkvctl/ca/playground/ca.pem");
             Http.trust(ca);
@@ -100,10 +100,10 @@ final class AccessMigrationIT {
                                         .code()
                                 == ExitCode.OK);
                 killedAndResumed(1, "access", "close", "--quiet-for", "2s");
-                shouldRefuseStrangers(plain);
+                shouldRejectUnauthenticatedClients(plain);
                 for (int change = 0; change < Campaign.scaled(0, 1); change++) {
-                    shouldChangeTheSecret();
-                    shouldChangeCertificatesAndAuthority(ca);
+                    shouldRotateSecret();
+                    shouldRotateCertificatesAndCa(ca);
                 }
                 killedAndResumed(1, "access", "open", "--halfway");
             });
@@ -118,12 +118,12 @@ final class AccessMigrationIT {
                 new HashSet<>(program.succeed("kv", "list", "-o", "name").outLines()));
         assertThat(acknowledged).as("acknowledged and not there").isEmpty();
         assertThat(kills).isGreaterThan(5);
-        shouldHaveLeftNoSecretBehind();
-        shouldOpenTheWayBackToAVersionWithoutTokens(plain.get(0));
+        shouldNotLeakSecretsToFiles();
+        shouldAllowDowngradeAfterAllTokensAreRevoked(plain.get(0));
     }
 
     @Test
-    void shouldGiveTlsAndANewSecretToANodeWithTokensWithoutEverOpeningIt() throws Exception {
+    void shouldAddTlsAndRotateSecretWithoutDisablingAuthentication() throws Exception {
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");
         String url = program.agents().get("node1");
@@ -158,10 +158,10 @@ final class AccessMigrationIT {
         program.succeed("access", "rotate", "--finish", "--confirm", "playground");
         assertThat(program.ctl("whoami", old).code()).isEqualTo(ExitCode.ACCESS_DENIED);
         assertThat(node("node1").resolve("raftkv.env")).content().matches(ServiceEnvFile.SECRET + "=v1_\\w{64}\n");
-        shouldHaveLeftNoSecretBehind();
+        shouldNotLeakSecretsToFiles();
     }
 
-    private void shouldWaitForTheClientsThatItNames() {
+    private void shouldListAndWaitForInsecureClients() {
         CtlRun again = program.ctl("access", "close", "--quiet-for", "2s");
 
         assertThat(again.code()).as(again.err()).isEqualTo(ExitCode.PARTIAL);
@@ -169,7 +169,7 @@ final class AccessMigrationIT {
                 .containsPattern("127.0.0.1 .* ago +no TLS, no valid token +\\w+ /(keys|batch).*Java-http-client");
     }
 
-    private void shouldRefuseStrangers(List<String> urls) throws IOException {
+    private void shouldRejectUnauthenticatedClients(List<String> urls) throws IOException {
         assertThat(program.succeed("access", "show", "-o", "name").out()).isEqualTo("closed\n");
         for (String url : urls) {
             assertThat(Http.send("GET", url + "/keys", null).status()).isEqualTo(400);
@@ -177,7 +177,7 @@ final class AccessMigrationIT {
         }
     }
 
-    private void shouldOpenTheWayBackToAVersionWithoutTokens(String url) throws IOException {
+    private void shouldAllowDowngradeAfterAllTokensAreRevoked(String url) throws IOException {
         assertThat(Http.send("GET", url + "/version", null).text()).contains("\"access\":2");
 
         for (String name : program.succeed("token", "list", "-o", "name").outLines()) {
@@ -187,7 +187,7 @@ final class AccessMigrationIT {
         assertThat(Http.send("GET", url + "/version", null).text()).doesNotContain("\"access\":2");
     }
 
-    private void shouldChangeTheSecret() throws Exception {
+    private void shouldRotateSecret() throws Exception {
         String old = signed("old");
 
         killedAndResumed(2, "access", "rotate");
@@ -204,7 +204,7 @@ final class AccessMigrationIT {
     }
 
     /** The clients of the history checker keep the old CA. */
-    private void shouldChangeCertificatesAndAuthority(Path ca) throws Exception {
+    private void shouldRotateCertificatesAndCa(Path ca) throws Exception {
         String before = Files.readString(ca);
 
         program.succeed("tls", "renew");
@@ -231,7 +231,7 @@ final class AccessMigrationIT {
         return "--token-file=" + file;
     }
 
-    private void shouldHaveLeftNoSecretBehind() throws IOException {
+    private void shouldNotLeakSecretsToFiles() throws IOException {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path file : files.filter(Files::isRegularFile)
                     .filter(

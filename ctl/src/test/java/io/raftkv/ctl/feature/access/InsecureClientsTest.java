@@ -13,30 +13,30 @@ final class InsecureClientsTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
     @Test
-    void shouldKnowOfNoQuietBeforeTheLastStartOfANode() {
-        assertThat(InsecureClients.of(List.of(node(30 * HOUR), node(2 * HOUR))).quiet())
+    void shouldLimitQuietPeriodToShortestNodeUptime() {
+        assertThat(InsecureClients.of(List.of(node(30 * HOUR), node(2 * HOUR))).quietPeriod())
                 .hasHours(2);
     }
 
     @Test
-    void shouldCountFromTheLastRequestAtAnyNode() {
+    void shouldMeasureQuietPeriodFromLastRequestOnAnyNode() {
         InsecureClients seen = InsecureClients.of(List.of(
                 node(40 * HOUR, request("curl/8", "GET /keys", 30 * HOUR)),
                 node(40 * HOUR, request("curl/8", "POST /batch", 3 * HOUR))));
 
-        assertThat(seen.quiet()).hasHours(3);
+        assertThat(seen.quietPeriod()).hasHours(3);
         assertThat(seen.clients()).extracting(InsecureRequestSummary::route).containsExactly("POST /batch");
     }
 
     @Test
-    void shouldTellTheNightlyBackupFromTheRequestsOfTheRoundItself() {
+    void shouldDistinguishNightlyBackupFromMigrationRequests() {
         InsecureRequestSummary ofTheRound = request("raftkvctl", "POST /admin/drain", 30 * HOUR - 5000);
         InsecureRequestSummary nightly = request("raftkvctl", "GET /admin/backup", 20 * HOUR);
 
         assertThat(InsecureClients.of(List.of(node(30 * HOUR, ofTheRound))).clients())
                 .isEmpty();
         assertThat(InsecureClients.of(List.of(node(30 * HOUR, ofTheRound, nightly)))
-                        .quiet())
+                        .quietPeriod())
                 .hasHours(20);
     }
 

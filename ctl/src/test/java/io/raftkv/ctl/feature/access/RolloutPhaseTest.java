@@ -42,30 +42,30 @@ final class RolloutPhaseTest {
 
     @ParameterizedTest
     @MethodSource("startingPoints")
-    void shouldCloseWithoutEverTakingMoreAndWithoutSkippingAStage(SecurityMode start) {
-        String text = ConfigEdit.apply("f", OPEN, SecurityMode.OPEN.editsTo(start, FILES));
-        for (RolloutPhase round : RolloutPhase.toClose(List.of(start, start, start), true)) {
-            SecurityMode before = member(text).protection();
-            text = after(round, text);
-            SecurityMode now = member(text).protection();
+    void shouldSecureClusterWithoutWeakeningProtectionOrSkippingAStage(SecurityMode start) {
+        String text = ConfigEdit.apply("f", OPEN, SecurityMode.UNSECURED.editsTo(start, FILES));
+        for (RolloutPhase rolloutPhase : RolloutPhase.toEnable(List.of(start, start, start), true)) {
+            SecurityMode before = member(text).securityMode();
+            text = after(rolloutPhase, text);
+            SecurityMode now = member(text).securityMode();
 
             assertThat(now.tokens()).isGreaterThanOrEqualTo(before.tokens());
             assertThat(now.http().compareTo(before.http())).isBetween(0, 1);
             assertThat(now.raft().compareTo(before.raft())).isBetween(0, 1);
         }
-        assertThat(member(text).protection()).isEqualTo(SecurityMode.CLOSED);
+        assertThat(member(text).securityMode()).isEqualTo(SecurityMode.SECURED);
         assertThat(text).doesNotContain("plain", "anonymous");
     }
 
     @Test
-    void shouldChangeTheUrlsOfMembersOnlyWhileAllTakeBothAndBack() {
+    void shouldSwitchMemberUrlsOnlyWhileAllNodesAcceptBothSchemes() {
         List<RolloutPhase> rounds =
-                new ArrayList<>(RolloutPhase.toClose(List.of(SecurityMode.OPEN, SecurityMode.OPEN), true));
-        rounds.addAll(RolloutPhase.toOpen(List.of(SecurityMode.CLOSED, SecurityMode.CLOSED)));
+                new ArrayList<>(RolloutPhase.toEnable(List.of(SecurityMode.UNSECURED, SecurityMode.UNSECURED), true));
+        rounds.addAll(RolloutPhase.toDisable(List.of(SecurityMode.SECURED, SecurityMode.SECURED)));
         List<String> urls = new ArrayList<>();
         String text = OPEN;
-        for (RolloutPhase round : rounds) {
-            text = after(round, text);
+        for (RolloutPhase rolloutPhase : rounds) {
+            text = after(rolloutPhase, text);
             urls.add(member(text).config().value("raft.join_addr").orElseThrow());
         }
 
@@ -75,48 +75,50 @@ final class RolloutPhaseTest {
         assertThat(text)
                 .contains("advertise_http: http://node2:8080   # behind NAT")
                 .doesNotContain(".pem");
-        assertThat(member(text).protection()).isEqualTo(SecurityMode.OPEN);
+        assertThat(member(text).securityMode()).isEqualTo(SecurityMode.UNSECURED);
     }
 
     @Test
-    void shouldGoOnFromTheNodeThatIsFurthestBehind() {
-        SecurityMode able = SecurityMode.OPEN.closedTo(SecurityStage.ABLE, true);
+    void shouldResumeFromLeastMigratedNode() {
+        SecurityMode able = SecurityMode.UNSECURED.tightenedTo(SecurityStage.ABLE, true);
 
-        assertThat(RolloutPhase.toClose(List.of(able, SecurityMode.OPEN), true)).hasSize(3);
-        assertThat(RolloutPhase.toClose(List.of(able, able), true))
+        assertThat(RolloutPhase.toEnable(List.of(able, SecurityMode.UNSECURED), true))
+                .hasSize(3);
+        assertThat(RolloutPhase.toEnable(List.of(able, able), true))
                 .extracting(RolloutPhase::stage)
                 .containsExactly(SecurityStage.CHANGING, SecurityStage.CLOSED);
-        assertThat(RolloutPhase.toOpen(List.of(able, SecurityMode.OPEN)))
+        assertThat(RolloutPhase.toDisable(List.of(able, SecurityMode.UNSECURED)))
                 .extracting(RolloutPhase::stage)
                 .containsExactly(SecurityStage.OPEN);
-        assertThat(RolloutPhase.toClose(List.of(SecurityMode.CLOSED), true)).isEmpty();
+        assertThat(RolloutPhase.toEnable(List.of(SecurityMode.SECURED), true)).isEmpty();
     }
 
     @Test
     void shouldLeaveThePortsAloneWithoutTls() {
         String text = OPEN;
-        for (RolloutPhase round : RolloutPhase.toClose(List.of(SecurityMode.OPEN, SecurityMode.OPEN), false)) {
-            text = after(round, text);
+        for (RolloutPhase rolloutPhase :
+                RolloutPhase.toEnable(List.of(SecurityMode.UNSECURED, SecurityMode.UNSECURED), false)) {
+            text = after(rolloutPhase, text);
         }
 
         assertThat(text).isEqualTo(OPEN + "auth:\n  enabled: true\n");
     }
 
     @Test
-    void shouldNameAVariableThatWouldWinOverTheFile() {
+    void shouldReportEnvironmentVariableThatOverridesConfigFile() {
         ReportedSetting variable =
                 new ReportedSetting("auth.enabled", "false", "environment", "RAFTKV_AUTH__ENABLED", false);
         MemberSecurity member =
                 new MemberSecurity("node2", null, new ConfigResponse("node2", "f", List.of(variable), List.of()));
 
         assertThatThrownBy(() ->
-                        new RolloutPhase(true, true, SecurityStage.ABLE).edits(member, member.protection(), FILES))
+                        new RolloutPhase(true, true, SecurityStage.ABLE).edits(member, member.securityMode(), FILES))
                 .hasMessageContaining("node2 reads auth.enabled from RAFTKV_AUTH__ENABLED");
     }
 
-    private static String after(RolloutPhase round, String text) {
+    private static String after(RolloutPhase rolloutPhase, String text) {
         MemberSecurity member = member(text);
-        return ConfigEdit.apply("f", text, round.edits(member, member.protection(), FILES));
+        return ConfigEdit.apply("f", text, rolloutPhase.edits(member, member.securityMode(), FILES));
     }
 
     private static MemberSecurity member(String text) {

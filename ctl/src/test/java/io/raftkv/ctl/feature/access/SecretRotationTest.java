@@ -13,30 +13,30 @@ import org.junit.jupiter.api.Test;
 /** The files on the hosts alone tell how far a change of the secret has come. */
 final class SecretRotationTest {
     private static final String BY_HAND = "x".repeat(32);
-    private static final String FIRST = JwtSecret.random(1);
-    private static final String SECOND = JwtSecret.random(2);
+    private static final String FIRST = JwtSecret.generate(1);
+    private static final String SECOND = JwtSecret.generate(2);
 
     @Test
-    void shouldBeginTheNextChangeOnlyWhenNoNodeHasTwoSecrets() {
+    void shouldStartNextRotationOnlyWhenNoNodeHasTwoSecrets() {
         assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, "")))).isEqualTo(1);
         assertThat(AccessRotateCommand.nextNumber(List.of(file(BY_HAND, FIRST), file(BY_HAND, ""))))
                 .isEqualTo(1);
         assertThat(AccessRotateCommand.nextNumber(
-                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretRotationOperation.SECOND_IS_OLD)))
+                        List.of(file(SECOND, ""), file(SECOND, FIRST) + SecretRotationOperation.OLD_SECRET_MARKER)))
                 .isEqualTo(2);
         assertThat(AccessRotateCommand.nextNumber(List.of(file(SECOND, ""), file(SECOND, ""))))
                 .isEqualTo(3);
     }
 
     @Test
-    void shouldNeverTakeTheNewSecretForTheOldOne() {
+    void shouldDistinguishNewSecretFromOldSecret() {
         assertThat(turnsLeft(file(FIRST, SECOND))).containsExactly(SecretRotationPhase.USE, SecretRotationPhase.FORGET);
-        assertThat(turnsLeft(file(SECOND, FIRST) + SecretRotationOperation.SECOND_IS_OLD))
+        assertThat(turnsLeft(file(SECOND, FIRST) + SecretRotationOperation.OLD_SECRET_MARKER))
                 .containsExactly(SecretRotationPhase.FORGET);
     }
 
     @Test
-    void shouldNotGuessInAChangeThatWasBegunByHand() {
+    void shouldRefuseDuringManualRotation() {
         for (String used : List.of("y".repeat(32), FIRST, SECOND)) {
             assertThatThrownBy(() -> AccessRotateCommand.nextNumber(List.of(file(used, BY_HAND))))
                     .hasMessageContaining("manual rotation");
@@ -44,7 +44,7 @@ final class SecretRotationTest {
     }
 
     @Test
-    void shouldReadAndChangeAFileAsPeopleSaveIt() {
+    void shouldParseAndUpdateManuallyEditedSecretsFile() {
         String saved =
                 "# Secrets\r\n#RAFTKV_JWT_SECRET=\r\nRAFTKV_JWT_SECRET=old\r\nJAVA_OPTS=-Dx=1\r\n RAFTKV_JWT_SECRET = \"a b=\" ";
 
@@ -57,7 +57,7 @@ final class SecretRotationTest {
     private static List<SecretRotationPhase> turnsLeft(String file) {
         int number = AccessRotateCommand.nextNumber(List.of(file));
         return Stream.of(SecretRotationPhase.values())
-                .filter(turn -> !turn.isMadeIn(file, number))
+                .filter(secretRotationPhase -> !secretRotationPhase.isAppliedIn(file, number))
                 .toList();
     }
 

@@ -32,7 +32,7 @@ final class TokenCommandTest {
         "--role=root, 'monitor, read, write, backup or admin'",
         "--expires=1y, specify the token's permissions"
     })
-    void shouldRefuseRightsThatWouldNotMeanWhatTheySay(String option, String advice) {
+    void shouldRejectMisleadingGrants(String option, String advice) {
         CtlRun run = run("token", "create", "app", option);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -47,14 +47,14 @@ final class TokenCommandTest {
         "1 year, until 2",
         "12w, until 2"
     })
-    void shouldTakeLifetimesAsPeopleSayThem(String lifetime, String shown) {
+    void shouldAcceptHumanReadableTtls(String lifetime, String shown) {
         assertThat(run("token", "create", "app", "--role", "Read", "--expires", lifetime, "--dry-run")
                         .out())
                 .contains("grant read, " + shown);
     }
 
     @Test
-    void shouldNeitherSendNorWriteDownASecretThatWasGivenAsAName() throws IOException {
+    void shouldNeitherSendNorLogSecretPassedAsName() throws IOException {
         String secret = TokenSecret.random();
 
         CtlRun run = run("token", "revoke", secret, "--yes");
@@ -66,7 +66,7 @@ final class TokenCommandTest {
     }
 
     @Test
-    void shouldNoticeATokenThatWasCut() throws IOException {
+    void shouldDetectTruncatedToken() throws IOException {
         Path file =
                 Files.writeString(home.resolve("token"), TokenSecret.random().substring(0, 40) + "\r\n");
 
@@ -75,7 +75,7 @@ final class TokenCommandTest {
     }
 
     @Test
-    void shouldReplaceAProgramsFileOnlyOnceTheClusterHasTheSecretAndKeepItsMode() throws IOException {
+    void shouldReplaceTokenFileOnlyAfterClusterStoresSecretAndKeepItsMode() throws IOException {
         Path file = Files.writeString(Files.createDirectory(home.resolve("app")).resolve("token"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 
@@ -83,7 +83,7 @@ final class TokenCommandTest {
         assertThat(file).hasContent("old");
 
         try (StagedSecretFile next = StagedSecretFile.prepare(file, "new")) {
-            next.putInPlace();
+            next.commit();
         }
         assertThat(file).hasContent("new");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));

@@ -57,7 +57,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldWriteACommandDownBeforeItActsAndWhenItIsOver() throws IOException {
+    void shouldAuditCommandAtStartAndEnd() throws IOException {
         assertThat(run("remove", "node3", "--yes").code()).isEqualTo(ExitCode.OK);
 
         List<JsonNode> lines = lines();
@@ -75,7 +75,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldWriteDownEachOptionAsOftenAsItWasGiven() throws IOException {
+    void shouldRecordRepeatedOptions() throws IOException {
         run("config", "apply", "--set", "log.level=info", "--set", "log.access=true", "--yes");
 
         assertThat(lines().get(0).path("argv"))
@@ -84,14 +84,14 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldWriteDownHowAFailureEnded() throws IOException {
+    void shouldRecordExitCodeOfFailedCommand() throws IOException {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
         assertThat(run("promote", "node2", "--yes").code()).isEqualTo(ExitCode.LOCKED);
         assertThat(lines().get(1).path("exit_code").asInt()).isEqualTo(9);
     }
 
     @Test
-    void shouldHoldNoValueOfAKeyAndNoSecret() throws IOException {
+    void shouldRedactValuesAndSecrets() throws IOException {
         Files.writeString(home.resolve("token"), "very-secret-token");
         run(
                 "kv",
@@ -107,7 +107,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldListNothingAfterTheEnd() {
+    void shouldExcludeEntriesAfterUntilTime() {
         run("remove", "node3", "--yes");
 
         assertThat(run("audit", "list", "--local", "--until", "2999-01-01").out())
@@ -120,7 +120,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldNotWriteDownWhatChangesNothing() {
+    void shouldNotAuditReadOnlyCommands() {
         run("status");
         run("doctor", "--node", "absent");
         run("remove", "node3", "--dry-run");
@@ -130,7 +130,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldNeverFailTheCommandThatItWritesDown() throws IOException {
+    void shouldNotFailCommandWhenAuditLogIsUnwritable() throws IOException {
         Files.createDirectories(trail());
 
         CtlRun run = run("remove", "node3", "--yes");
@@ -140,7 +140,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldShowWhatAllTrailsHoldInTheOrderOfTime() throws IOException {
+    void shouldMergeAllAuditLogsChronologically() throws IOException {
         Instant now = Instant.now();
         cluster.node(1)
                 .audit(
@@ -175,7 +175,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldNotPassOffAsTheWholeWhatANodeIsMissingFrom() {
+    void shouldReportPartialResultWhenNodeIsUnreachable() {
         cluster.node(3).stop();
         CtlRun run = run("audit", "list");
         assertThat(run.code()).isEqualTo(ExitCode.PARTIAL);
@@ -183,7 +183,7 @@ final class AuditCommandTest {
     }
 
     @Test
-    void shouldPassOverALineThatWasCutOff() throws IOException {
+    void shouldSkipTruncatedLine() throws IOException {
         run("remove", "node3", "--yes");
         Files.writeString(trail(), "{\"v\":1,\"time\":\"20", StandardOpenOption.APPEND);
         run("kv", "put", "greeting", "x");

@@ -79,7 +79,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void shouldBackUpFromAFollowerAndProveIt() throws Exception {
+    void shouldBackUpFromFollowerAndVerifyArchive() throws Exception {
         CtlRun create = run("backup", "create", archive.toString(), "-o", "json");
 
         assertThat(create.err()).isEqualTo("Source node2 (follower, lag 0)\n");
@@ -93,7 +93,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void shouldNameTheArchiveItselfInADirectory() {
+    void shouldGenerateArchiveNameWhenTargetIsDirectory() {
         CtlRun run = run("backup", "create", "--to", home.toString(), "-o", "name");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -105,7 +105,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void shouldKeepTheOldArchiveUnlessToldSo() throws Exception {
+    void shouldRequireConfirmationToOverwriteArchive() throws Exception {
         Files.writeString(archive, "old");
 
         assertThat(run("backup", "create", archive.toString()).code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -170,7 +170,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void shouldSayWhenThereIsNothingOfThatNameToRestore() {
+    void shouldReportUnknownBackupOnRestore() {
         CtlRun run = run("restore", "run", "nightly", "--data-dir", home + "/new", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -194,7 +194,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void shouldSayHowAClusterIsRestoredThatItCannotControl() {
+    void shouldSuggestDataDirRestoreForUnmanagedCluster() {
         run("backup", "create", archive.toString());
 
         CtlRun run = run("restore", "run", archive.toString(), "--yes");

@@ -68,7 +68,7 @@ final class BackupDrillCommandTest {
     }
 
     @Test
-    void shouldWriteDownThatABackupCannotBeRestored() throws Exception {
+    void shouldRecordFailedDrill() throws Exception {
         agentThat("echo 'raftkv-agent: its keys are others' >&2; exit 11");
 
         CtlRun run = drill("--quiet", "--metrics-dir", home.toString());
@@ -90,7 +90,7 @@ final class BackupDrillCommandTest {
 
     /** A full disk under node_exporter must not turn "cannot be restored" into "no space left". */
     @Test
-    void shouldEndAsTheDrillDidWhenTheFiguresCannotBeWritten() throws Exception {
+    void shouldKeepDrillExitCodeWhenMetricsCannotBeWritten() throws Exception {
         agentThat("echo 'raftkv-agent: its keys are others' >&2; exit 11");
         Path none = home.resolve("none");
 
@@ -103,7 +103,7 @@ final class BackupDrillCommandTest {
     }
 
     @Test
-    void shouldSayNothingOfTheBackupWhenTheAgentWasStopped() throws Exception {
+    void shouldRecordNoResultWhenAgentIsKilled() throws Exception {
         agentThat("kill -9 $$");
 
         assertThat(drill().code()).isNotIn(ExitCode.OK, ExitCode.DAMAGED);
@@ -113,7 +113,7 @@ final class BackupDrillCommandTest {
     }
 
     @Test
-    void shouldFindAnotherCountThanTheManifestHas() throws Exception {
+    void shouldDetectKeyCountMismatchWithManifest() throws Exception {
         agentThat("echo '{\"kind\":\"StateHash\",\"index\":60,\"key_count\":6,\"state_hash\":\"x\",\"new\":1}'");
 
         CtlRun run = drill();
@@ -123,7 +123,7 @@ final class BackupDrillCommandTest {
     }
 
     @Test
-    void shouldTakeTheNewestUsableOne() throws Exception {
+    void shouldSelectNewestUsableBackup() throws Exception {
         String first = run("backup", "list", "-o", "name").outLines().get(0);
         run("backup", "create");
         String second = run("backup", "list", "-o", "name").outLines().get(0);
@@ -149,7 +149,7 @@ final class BackupDrillCommandTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeDone() {
+    void shouldRejectInvalidArguments() {
         assertThat(drill("--sample", "-1").code()).isEqualTo(ExitCode.USAGE);
         assertThat(drill("b-20200101T000000Z").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(drill(home.resolve("none.tar.gz").toString()).code()).isNotEqualTo(ExitCode.OK);
@@ -158,7 +158,7 @@ final class BackupDrillCommandTest {
 
     /** Else the next incremental backup continues it, and cannot be restored either. */
     @Test
-    void shouldNotLetAnythingContinueAnArchiveThatADrillFoundDamaged() throws Exception {
+    void shouldNotUseBackupThatFailedDrillAsParent() throws Exception {
         String id = run("backup", "list", "-o", "name").outLines().get(0);
         damage(home.resolve("repo").resolve(id + ".tar.gz"));
 

@@ -73,7 +73,7 @@ final class BackupDrillIT {
     }
 
     @Test
-    void shouldProveABackupAndCompareItWithTheLivingCluster() throws Exception {
+    void shouldVerifyBackupAndCompareItWithLiveCluster() throws Exception {
         program.succeed("kv", "put", "key03", "secret-new", "--context", "playground");
         program.succeed("kv", "delete", "key04", "--context", "playground");
 
@@ -97,7 +97,7 @@ final class BackupDrillIT {
     }
 
     @Test
-    void shouldRestoreAChainWithoutAClusterAndSayNothingWhenQuiet() throws Exception {
+    void shouldRestoreChainWithoutClusterAndHonorQuiet() throws Exception {
         program.succeed("kv", "put", "later", "secret-later", "--context", "playground");
         program.succeed("backup", "create", "--incremental", "--repo", "main", "--context", "playground");
         assertThat(entry().path("parent").asText()).startsWith("b-");
@@ -113,7 +113,7 @@ final class BackupDrillIT {
 
     /** All digests are right, and the archive verifies: only who restores it and reads every key can tell. */
     @Test
-    void shouldFindAValueThatWasChangedBeforeTheArchiveWasMade() throws Exception {
+    void shouldDetectValueCorruptedBeforeBackup() throws Exception {
         program.succeed("kv", "put", "key05", "secret-good", "--context", "playground");
         program.succeed("playground", "kill", "node1");
         Path data = home.resolve(".local/state/raftkvctl/playgrounds/playground/node1/data");
@@ -135,7 +135,7 @@ final class BackupDrillIT {
      * The next drill clears away what a killed one left; no process outlives its maker; of the backup it says nothing.
      */
     @Test
-    void shouldLeaveNothingWhenItIsKilledOrInterruptedAnywhere() throws Exception {
+    void shouldCleanUpAfterKillOrInterruptAtAnyPoint() throws Exception {
         long started = System.nanoTime();
         assertThat(drill().code()).isEqualTo(ExitCode.OK);
         long wholeNanos = System.nanoTime() - started;

@@ -134,7 +134,7 @@ final class BackupFailuresIT {
 
     @ParameterizedTest
     @EnumSource
-    void shouldSayWhatIsWrongAndLeaveNothing(Trouble trouble) throws Exception {
+    void shouldReportFailureAndLeaveNoFiles(Trouble trouble) throws Exception {
         make(trouble);
         List<String> before = files();
 
@@ -148,7 +148,7 @@ final class BackupFailuresIT {
      * Full at each of its steps, from the first file that it makes to the last: once the archive is proven, it stays.
      */
     @Test
-    void shouldLeaveNothingOrAWholeArchiveWhereverTheDiskRunsFull() throws Exception {
+    void shouldLeaveNoPartialArchiveWhenDiskFillsAtAnyPoint() throws Exception {
         int refused = 0;
         int kept = 0;
         CtlRun create;
@@ -188,7 +188,7 @@ final class BackupFailuresIT {
     }
 
     @Test
-    void shouldNotRestoreWhereThereIsNoRoomOrNoWriting() throws Exception {
+    void shouldRefuseRestoreToFullOrReadOnlyDisk() throws Exception {
         Path data = mounted.resolve("data");
         Files.createDirectories(data.resolve("snapshots"));
         String[] restore = {"restore", "run", archive.toString(), "--data-dir", data.toString(), "--yes"};
@@ -203,7 +203,7 @@ final class BackupFailuresIT {
     }
 
     @Test
-    void shouldTellAMissingKeyFromAWrongOne() throws Exception {
+    void shouldDistinguishMissingKeyFromWrongKey() throws Exception {
         Path encrypted = home.resolve("encrypted");
         Path key = home.resolve("right.key");
         Path other = home.resolve("other.key");

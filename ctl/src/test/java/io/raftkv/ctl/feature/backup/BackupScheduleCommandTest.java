@@ -57,7 +57,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldInstallATimerThatMakesUpForWhatItMissed() throws Exception {
+    void shouldInstallTimerThatCatchesUpOnMissedRuns() throws Exception {
         assertThat(schedule("install", "--keep-daily", "7", "--at", "*-*-* 03:15")
                         .code())
                 .isEqualTo(ExitCode.OK);
@@ -81,7 +81,7 @@ final class BackupScheduleCommandTest {
 
     /** Else an alarm for old backups would ring for ever. */
     @Test
-    void shouldTakeItsFiguresWithItWhenItIsRemoved() throws Exception {
+    void shouldDeleteMetricsWhenScheduleIsRemoved() throws Exception {
         Path metrics = Files.createDirectories(home.resolve("metrics"));
         String own = "# Repository main: " + home.resolve("repo") + "\n";
         Files.writeString(metrics.resolve("raftkv_backup_prod_main.prom"), own);
@@ -100,7 +100,7 @@ final class BackupScheduleCommandTest {
 
     /** The unit that tells of a failure is tried by nobody until there is one. */
     @Test
-    void shouldTellOfAFailureInWordsThatLoggerTakes() throws Exception {
+    void shouldReportFailureWithValidLoggerArguments() throws Exception {
         schedule("install");
         String unit = Files.readString(units.resolve("raftkv-backup-main-failed.service"));
         List<String> command =
@@ -118,7 +118,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldScheduleBackupsThatContinueEachOther() throws Exception {
+    void shouldScheduleIncrementalBackups() throws Exception {
         assertThat(schedule("install", "--at", "hourly", "--incremental", "--full-every", "1d", "--rate", "20MiB")
                         .code())
                 .isEqualTo(ExitCode.OK);
@@ -131,7 +131,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldWriteALineForCron() throws Exception {
+    void shouldWriteCronEntry() throws Exception {
         assertThat(schedule("install", "--cron", "--at", "5 1 * * *", "--user", "backup")
                         .code())
                 .isEqualTo(ExitCode.OK);
@@ -148,7 +148,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldTryBackupsOnAScheduleOfTheirOwn() throws Exception {
+    void shouldScheduleDrillsSeparately() throws Exception {
         assertThat(schedule("install", "--drill", "monthly", "--drill-dir", "/srv")
                         .code())
                 .isEqualTo(ExitCode.OK);
@@ -184,13 +184,13 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldTakeNoWordThatAShellWouldReadSomethingInto() {
+    void shouldRejectArgumentsWithShellMetacharacters() {
         assertThat(schedule("install", "--program", "/bin/sh;id").code()).isEqualTo(ExitCode.USAGE);
         assertThat(schedule("install", "--at", "daily\nUser=eva").code()).isEqualTo(ExitCode.USAGE);
     }
 
     @Test
-    void shouldNotEndTheBackupsOfAnotherClusterWithoutAWord() throws Exception {
+    void shouldNotSilentlyReplaceAnotherClustersSchedule() throws Exception {
         schedule("install");
         run("context", "add", "staging", "--endpoints", nobodyElse);
 
@@ -206,7 +206,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldRefuseATimeThatNeverComes() {
+    void shouldRejectScheduleThatNeverFires() {
         for (String never : List.of("70 99 a b c", "30 2 * * *", "2020-01-01", "soon")) {
             assertThat(schedule("install", "--at", never).code()).as(never).isEqualTo(ExitCode.USAGE);
         }
@@ -225,7 +225,7 @@ final class BackupScheduleCommandTest {
 
     /** A delay that is longer than the interval swallows every other run. */
     @Test
-    void shouldNotDelayWhatRunsEveryFewMinutes() throws Exception {
+    void shouldNotAddRandomDelayToFrequentSchedules() throws Exception {
         schedule("install", "--at", "*:0/5");
         assertThat(units.resolve("raftkv-backup-main.timer")).content().contains("RandomizedDelaySec=0\n");
         schedule("install", "--at", "hourly");
@@ -322,7 +322,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldFindTheScheduleOfARepositoryThatHadAnotherName() throws Exception {
+    void shouldFindScheduleOfRenamedRepository() throws Exception {
         String repo = home.resolve("repo").toString();
         schedule("install", "--repo", "main");
         Files.delete(contexts);
@@ -334,7 +334,7 @@ final class BackupScheduleCommandTest {
 
     /** Who is told that there is none installs a second one. */
     @Test
-    void shouldNameTheScheduleOfTheOtherKind() {
+    void shouldPointToScheduleInstalledWithOtherScheduler() {
         String repo = home.resolve("repo").toString();
         assertThat(schedule("show").err()).contains("raftkvctl backup schedule install --repo main");
         schedule("install", "--cron");
@@ -349,7 +349,7 @@ final class BackupScheduleCommandTest {
 
     /** The unit that reports a failure of "main" is called as the service of "main-failed" would be. */
     @Test
-    void shouldNotTakeTheReportOfAFailureForTheBackupOfAnotherRepository() throws Exception {
+    void shouldNotConfuseFailureUnitWithAnotherRepositorysBackupUnit() throws Exception {
         String other = home.resolve("main-failed").toString();
         run("repo", "init", other);
         schedule("install", "--repo", "main");
@@ -365,7 +365,7 @@ final class BackupScheduleCommandTest {
      * file.
      */
     @Test
-    void shouldInstallWhatFindsAndOpensTheClusterByItself() throws Exception {
+    void shouldIncludeEndpointsAndCredentialsInScheduledCommand() throws Exception {
         Path token = Files.writeString(home.resolve("token"), "opens-it");
         Path authority = Files.writeString(home.resolve("ca.pem"), "");
         run("context", "remove", "prod");
@@ -396,7 +396,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldAddToAContextOnlyWhatItDoesNotSayItself() throws Exception {
+    void shouldOmitOptionsThatContextAlreadyProvides() throws Exception {
         Path token = Files.writeString(home.resolve("token"), "opens-it");
         run("context", "add", "prod", "--replace", "--endpoints", nobody, "--token-file", token + "");
 
@@ -408,7 +408,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldUseTheTokenOfTheOperatorAndWarnWhereAgentsHaveNoneForBackups() throws Exception {
+    void shouldFallBackToOperatorTokenAndWarnWhenBackupTokensAreUnsupported() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             FakeAgent agent = cluster.node(1);
             Path token = Files.writeString(home.resolve("token"), "opens-it");
@@ -424,7 +424,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldRefuseAScheduleThatCouldNotOpenTheCluster() {
+    void shouldRejectScheduleThatCannotAuthenticate() {
         CtlRun secret = CtlRun.with(home)
                 .environment("RAFTKVCTL_TOKEN", "opens-it")
                 .run("backup", "schedule", "install", "--dir", units.toString());
@@ -439,7 +439,7 @@ final class BackupScheduleCommandTest {
     }
 
     @Test
-    void shouldNameTheKeyOfAnEncryptedRepository() throws Exception {
+    void shouldPassKeyFileForEncryptedRepository() throws Exception {
         String encrypted = home.resolve("encrypted").toString();
         String key = home.resolve("key").toString();
         run("repo", "init", encrypted, "--encrypt", "--key-file", key);

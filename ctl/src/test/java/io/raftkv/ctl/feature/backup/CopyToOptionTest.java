@@ -64,7 +64,7 @@ final class CopyToOptionTest {
     }
 
     @Test
-    void shouldCopyAfterEachBackupInAServiceOfItsOwn() throws Exception {
+    void shouldCopyAfterEachBackupInSeparateService() throws Exception {
         CtlRun install =
                 schedule("install", "--copy-to", "offsite", "--keep-daily", "7", "--metrics-dir", home.toString());
 
@@ -109,7 +109,7 @@ final class CopyToOptionTest {
     }
 
     @Test
-    void shouldRefuseASecondRepositoryThatCannotTakeTheCopies() {
+    void shouldRejectUnusableCopyDestination() {
         Path key = home.resolve("key");
         run("repo", "init", home.resolve("locked").toString(), "--encrypt", "--key-file", key.toString());
 
@@ -124,7 +124,7 @@ final class CopyToOptionTest {
     }
 
     @Test
-    void shouldWatchTheSecondRepositoryWithoutHidingTheFirst() throws Exception {
+    void shouldMonitorBothRepositoriesIndependently() throws Exception {
         cluster.node(1).backupOf(home.resolve("data"), 60);
         String id = run("backup", "create", "--repo", "main", "-o", "name")
                 .outLines()
@@ -168,7 +168,7 @@ final class CopyToOptionTest {
 
     /** Hardened machines let only root read what cron and systemd run. */
     @Test
-    void shouldShowTheStatusToThoseWhoMayNotReadSchedules() throws Exception {
+    void shouldShowStatusWhenSchedulesAreUnreadable() throws Exception {
         Files.createDirectory(units.resolve("raftkv-backup-main.service"));
 
         CtlRun status = run("backup", "status", "--repo", "main");
@@ -178,7 +178,7 @@ final class CopyToOptionTest {
 
     /** A percent sign means something to both, and the rest to the shell of cron. */
     @Test
-    void shouldPassOnEveryNameAsItIs() throws Exception {
+    void shouldPreserveSpecialCharactersInPaths() throws Exception {
         String odd = home.resolve("it's 50% & \"more\" $HOME?").toString();
         assertThat(run("repo", "init", odd, "--name", "odd").code()).isEqualTo(ExitCode.OK);
 

@@ -107,7 +107,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldTakeOnlyTheLogSinceTheNewestBackup() throws Exception {
+    void shouldBackUpOnlyWalSinceNewestBackup() throws Exception {
         CtlRun first = succeed("backup", "create", "--incremental");
         write(130);
         CtlRun second = succeed("backup", "create", "--incremental");
@@ -124,7 +124,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldRestoreAnyInstantOfTheChain() throws Exception {
+    void shouldRestoreToAnyPointInChain() throws Exception {
         List<String> ids = chain();
 
         assertThat(restore("index", "--to-index", "115").out()).startsWith("restored to index 115, ");
@@ -153,7 +153,7 @@ final class IncrementalBackupTest {
 
     /** One without backups of its own gets those of the only other cluster in the repository. */
     @Test
-    void shouldReplaceAnotherClustersDataOnlyWhenItIsNamed() throws Exception {
+    void shouldRequireClusterIdToReplaceAnotherClustersData() throws Exception {
         backUp();
         UUID id = UUID.randomUUID();
         Path there = home.resolve("there");
@@ -179,7 +179,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldNameTheNearestInstantsOfOneThatNoBackupHolds() throws Exception {
+    void shouldSuggestNearestRestorePointsForUncoveredTarget() throws Exception {
         String last = chain().get(2);
 
         CtlRun later = restore("no", "--to-index", "161");
@@ -202,7 +202,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldMakeAFullBackupWhereItCannotContinue() throws Exception {
+    void shouldFallBackToFullBackupWhenChainCannotBeExtended() throws Exception {
         List<String> ids = chain();
         damage(ids.get(1));
 
@@ -221,7 +221,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldMakeAFullBackupWhenTheLogDoesNotReachBack() throws Exception {
+    void shouldFallBackToFullBackupWhenWalWasCompacted() throws Exception {
         backUp();
         DataDirectoryFixture.create(data, 130, 130);
         cluster.node(1).backupOf(data, 130);
@@ -240,7 +240,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldNotRestoreOverADamagedArchive() throws Exception {
+    void shouldNotRestorePastDamagedArchiveInChain() throws Exception {
         List<String> ids = chain();
         damage(ids.get(1));
 
@@ -254,7 +254,7 @@ final class IncrementalBackupTest {
 
     /** Each of two commands named the other as the remedy, and no backup could be made any more. */
     @Test
-    void shouldWriteTheFileThatMakesARepositoryAgain() throws Exception {
+    void shouldRecreateMissingRepositoryMarker() throws Exception {
         String before = backUp();
         Files.delete(repository.resolve("raftkv-repository.json"));
         String remedy = "raftkvctl repo check --rebuild --repo " + repository;
@@ -271,7 +271,7 @@ final class IncrementalBackupTest {
 
     /** A rule of the store, or a hand, that tidied up: its entry says that it was verified, and nobody looked since. */
     @Test
-    void shouldCallNoBackupGoodWhoseBeginningIsGone() throws Exception {
+    void shouldReportChainAsBrokenWhenFullBackupIsMissing() throws Exception {
         List<String> ids = chain();
         assertThat(run("backup", "status").code()).isEqualTo(ExitCode.OK);
         Files.delete(repository.resolve(ids.get(0) + ".tar.gz"));
@@ -290,7 +290,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldPassOverABackupWhoseTestRestoreFailed() throws Exception {
+    void shouldSkipBackupWhoseDrillFailed() throws Exception {
         String good = backUp();
         write(130);
         String doubtful = succeed("backup", "create", "-o", "name").outLines().get(0);
@@ -308,7 +308,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    void shouldKeepWhatTheNewestNeeds() throws Exception {
+    void shouldNotPruneParentsOfRetainedBackups() throws Exception {
         List<String> ids = chain();
         succeed("backup", "create");
 

@@ -60,7 +60,7 @@ final class KilledBackupIT {
     }
 
     @Test
-    void shouldEndRightWhenItIsRunAgain() throws Exception {
+    void shouldSucceedWhenRerunAfterKill() throws Exception {
         program = new KillableCtl(home, new Random(1));
         repo = home.resolve("repo");
         program.succeed("playground", "start", "--nodes", "2");

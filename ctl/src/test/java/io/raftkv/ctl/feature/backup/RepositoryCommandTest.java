@@ -100,7 +100,7 @@ final class RepositoryCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"store:/srv/raftkv", "backup@store:/srv/raftkv", "sftp:backup@store:/srv/raftkv"})
-    void shouldNotMakeADirectoryOfAnAddressForScp(String given) {
+    void shouldRejectScpStyleAddress(String given) {
         CtlRun run = CtlRun.with(home).run("repo", "init", given);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -135,7 +135,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldRecordWhatAVerificationFound() throws Exception {
+    void shouldRecordVerificationResult() throws Exception {
         init();
         String id = backUp();
 
@@ -152,7 +152,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldFindABackupByTheBeginningOfItsIdAndByItsFileName() {
+    void shouldFindBackupByIdPrefixAndFileName() {
         init();
         String id = backUp();
         String day = id.substring(0, "b-20261122".length());
@@ -171,7 +171,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldTellTheAgeForMonitoring() throws Exception {
+    void shouldReportBackupAgeForMonitoring() throws Exception {
         init();
         assertThat(run("backup", "status", "--max-age", "1h").code()).isEqualTo(ExitCode.UNHEALTHY);
         String id = backUp();
@@ -187,7 +187,7 @@ final class RepositoryCommandTest {
 
     /** "0ms ago" would keep the alarm quiet until that date, while no backups are made. */
     @Test
-    void shouldNotCallABackupFreshThatIsDatedInTheFuture() throws Exception {
+    void shouldNotTreatFutureDatedBackupAsFresh() throws Exception {
         init();
         Path entry = repo.resolve("catalogue/" + backUp() + ".json");
         String future =
@@ -204,7 +204,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldMeasureFailureAsFailure() throws Exception {
+    void shouldRecordFailedRunInMetrics() throws Exception {
         init();
         Path metrics = Files.createDirectory(home.resolve("metrics"));
         String[] create = {"backup", "create", "--repo", "main", "--metrics-dir", metrics.toString(), "--quiet"};
@@ -224,7 +224,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldNotCallABackupFailedWhoseFiguresCannotBeWritten() throws Exception {
+    void shouldNotFailBackupWhenMetricsCannotBeWritten() throws Exception {
         init();
 
         CtlRun run = run(
@@ -241,7 +241,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldCountARunThatFoundNoRepository() throws Exception {
+    void shouldCountMissingRepositoryAsFailedRun() throws Exception {
         init();
         Path metrics = Files.createDirectory(home.resolve("metrics"));
         Files.move(repo, home.resolve("unmounted"));
@@ -255,7 +255,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldRebuildTheCatalogueFromTheArchives() throws Exception {
+    void shouldRebuildCatalogFromArchives() throws Exception {
         init();
         String lost = backUp();
         String damaged = backUp();
@@ -281,7 +281,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldKeepARepositoryOutOfADirectoryInUse() throws Exception {
+    void shouldRefuseToInitializeNonEmptyDirectory() throws Exception {
         Files.createDirectories(repo);
         Files.writeString(repo.resolve("letter"), "dear");
 
@@ -322,7 +322,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldSayThatANewKeyNeedsACopy() {
+    void shouldWarnToBackUpNewKey() {
         Path key = home.resolve("not/there/yet.key");
         String[] init = {"--encrypt", "--key-file", key.toString()};
 
@@ -336,7 +336,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldCopyBackupsThatAreWholeAndGoOnAfterAnInterruption() throws Exception {
+    void shouldCopyIntactBackupsAndResumeAfterInterruption() throws Exception {
         init();
         Path second = home.resolve("second");
         assertThat(run("repo", "init", second.toString(), "--name", "second").code())
@@ -410,7 +410,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldCountARunWhoseKeyFileIsBad() throws Exception {
+    void shouldCountInvalidKeyFileAsFailedRun() throws Exception {
         Path key = home.resolve("backup.key");
         Path metrics = Files.createDirectory(home.resolve("metrics"));
         init("--encrypt", "--key-file", key.toString());
@@ -427,7 +427,7 @@ final class RepositoryCommandTest {
 
     /** Who can write to the place that keeps the backups can make an archive, and the catalogue's entry for it. */
     @Test
-    void shouldNotTakeAPlainArchiveWhereAllAreEncrypted() throws Exception {
+    void shouldRejectPlaintextArchiveInEncryptedRepository() throws Exception {
         init("--encrypt", "--key-file", home.resolve("backup.key").toString());
         String id = backUp();
         Path forged = home.resolve("forged.tar.gz");
@@ -448,7 +448,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldSayThatAFileIsNoDirectory() throws Exception {
+    void shouldRejectRegularFileAsRepository() throws Exception {
         Path file = Files.writeString(home.resolve("file"), "");
 
         CtlRun init = run("repo", "init", file.toString());
@@ -458,7 +458,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldReadABackupThatABrowserUnpacked() throws Exception {
+    void shouldReadDecompressedArchive() throws Exception {
         Path packed = home.resolve("b.tar.gz");
         Path bare = home.resolve("b.tar");
         run("backup", "create", packed.toString());
@@ -473,7 +473,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldPutNoPlainFileBesideEncryptedBackups() {
+    void shouldNotWritePlaintextArchiveIntoEncryptedRepository() {
         init("--encrypt", "--key-file", home.resolve("key").toString());
         String plain = home.resolve("plain").toString();
         run("repo", "init", plain);
@@ -488,7 +488,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldKeepItsMarkerYoungerThanARuleThatDeletesOldFiles() throws Exception {
+    void shouldRefreshMarkerToSurviveAgeBasedCleanup() throws Exception {
         init();
         Path marker = repo.resolve("raftkv-repository.json");
         String content = Files.readString(marker);
@@ -502,7 +502,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldCountABackupByHandInTheFiguresOfTheSchedule() throws Exception {
+    void shouldIncludeManualBackupInScheduleMetrics() throws Exception {
         init();
         String units = home.resolve("units").toString();
         Path metrics = Files.createDirectory(home.resolve("node exporter"));
@@ -518,7 +518,7 @@ final class RepositoryCommandTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithARateOrATime() {
+    void shouldExplainInvalidRateOrTime() {
         init();
         backUp();
 

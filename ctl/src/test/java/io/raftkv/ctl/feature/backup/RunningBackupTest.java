@@ -54,7 +54,7 @@ final class RunningBackupTest {
     }
 
     @Test
-    void shouldNotRunBesideTheLastRunOfTheSameSchedule() throws Exception {
+    void shouldNotOverlapPreviousScheduledRun() throws Exception {
         CtlRun overlapping = run("backup", "create", "--no-overlap", "--quiet", "--no-input");
 
         assertThat(overlapping.code()).as(overlapping.err()).isEqualTo(ExitCode.LOCKED);
@@ -67,7 +67,7 @@ final class RunningBackupTest {
     }
 
     @Test
-    void shouldSayThatABackupIsBeingMade() throws Exception {
+    void shouldReportBackupInProgress() throws Exception {
         CtlRun status = run("backup", "status");
 
         assertThat(status.code()).isEqualTo(ExitCode.OK);
@@ -82,7 +82,7 @@ final class RunningBackupTest {
 
     /** cron mails what is printed: what was mended on the way is no second line, and nor is the way out. */
     @Test
-    void shouldSayInOneLineWhyAScheduledRunFailed() throws Exception {
+    void shouldReportScheduledRunFailureInOneLine() throws Exception {
         List<List<String>> runs = List.of(
                 List.of("backup", "create", "--no-overlap"),
                 List.of("backup", "prune", "--keep-last", "1", "--yes"),

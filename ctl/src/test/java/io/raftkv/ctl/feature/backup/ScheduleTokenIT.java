@@ -41,7 +41,7 @@ final class ScheduleTokenIT {
     }
 
     @Test
-    void shouldBackUpWithATokenOfItsOwnThatEndsWithTheSchedule() throws Exception {
+    void shouldUseDedicatedTokenAndRevokeItWithSchedule() throws Exception {
         program = new KillableCtl(home, new Random());
         program.succeed("playground", "start", "--nodes", "1", "--access", "closed");
         program.succeed("kv", "put", "a", "1");

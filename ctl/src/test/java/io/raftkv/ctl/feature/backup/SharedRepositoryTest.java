@@ -100,7 +100,7 @@ final class SharedRepositoryTest {
 
     /** New machines founded a cluster of their own, and its schedule ran before anybody restored the lost one. */
     @Test
-    void shouldNotTakeTheEmptyBackupOfAClusterThatWasJustFounded() {
+    void shouldNotSelectEmptyBackupOfNewlyBootstrappedCluster() {
         String lost = backUp("another");
         cluster.node(1).backupOf(home.resolve("own"), 60, 0);
         backUpNow("own");
@@ -112,7 +112,7 @@ final class SharedRepositoryTest {
     }
 
     @Test
-    void shouldJudgeTheAgeOfEachCluster() throws Exception {
+    void shouldCheckBackupAgePerCluster() throws Exception {
         backUp("own");
         String another = backUp("another");
         String[] status = {"backup", "status", "--context", "own", "--max-age", "1h"};
@@ -143,7 +143,7 @@ final class SharedRepositoryTest {
 
     /** The schedule of one cluster must not delete by its rules what those of the other would keep. */
     @Test
-    void shouldNotPruneUnaskedWhereNobodySaysWhoseBackups() throws Exception {
+    void shouldNotPruneUnattendedWhenClusterIsAmbiguous() throws Exception {
         String own = backUp("own");
         backUp("own");
         String another = backUp("another");

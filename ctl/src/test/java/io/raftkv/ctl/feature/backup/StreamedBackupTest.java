@@ -72,7 +72,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldStreamFromTheFollowerThatIsFurthest() throws Exception {
+    void shouldStreamFromMostUpToDateFollower() throws Exception {
         cluster.node(3).backup(archive, archive.length);
 
         CtlRun run = create();
@@ -84,7 +84,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldTryAnotherNodeWhenOneIsCutOff() throws Exception {
+    void shouldTryAnotherNodeWhenStreamIsTruncated() throws Exception {
         cluster.node(3).backup(archive, archive.length / 2);
         cluster.node(2).backup(archive, archive.length);
 
@@ -106,7 +106,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldWaitForAnElectionThatIsUnderWay() throws Exception {
+    void shouldWaitForElectionInProgress() throws Exception {
         cluster.leader("");
         cluster.node(3).backup(archive, archive.length);
 
@@ -123,7 +123,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldTakeWhatTheFurthestNodeHasWhenAskedToDoWithoutALeader() {
+    void shouldUseMostUpToDateNodeForStaleBackup() {
         cluster.leader("");
         cluster.node(3).backup(archive, archive.length);
 
@@ -135,7 +135,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldAskForNoMoreThanTheGivenRate() {
+    void shouldPassRateLimitToAgent() {
         cluster.node(3).backup(archive, archive.length);
 
         assertThat(create("--rate", "20MiB").code()).isEqualTo(ExitCode.OK);
@@ -146,7 +146,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldLeaveNothingWhenEveryAttemptIsCutOff() throws Exception {
+    void shouldLeaveNoFilesWhenEveryStreamIsTruncated() throws Exception {
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).backup(archive, archive.length - 1);
         }
@@ -159,7 +159,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldRefuseAStreamThatOnlyLooksWhole() throws Exception {
+    void shouldRejectTruncatedArchiveInCompleteResponse() throws Exception {
         byte[] shorter = Arrays.copyOf(archive, archive.length - 1);
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).backup(shorter, shorter.length);
@@ -172,7 +172,7 @@ final class StreamedBackupTest {
     }
 
     @Test
-    void shouldAskForTheLogSinceTheNewestBackupAndTakeAllWhenThatIsRefused() throws Exception {
+    void shouldFallBackToFullBackupWhenIncrementalIsRejected() throws Exception {
         String repository = home.resolve("repository").toString();
         CtlRun.with(home).run("repo", "init", repository);
         cluster.node(3).backup(archive, archive.length);
@@ -193,7 +193,7 @@ final class StreamedBackupTest {
 
     /** With nothing of what was around when it was installed: no context file, no home, no environment. */
     @Test
-    void shouldRunAsItWasScheduled() throws Exception {
+    void shouldRunScheduledCommandLineSuccessfully() throws Exception {
         cluster.node(3).backup(archive, archive.length);
         CtlRun.with(home).run("context", "remove", "test");
         CtlRun.with(home).run("repo", "init", home.resolve("repo").toString(), "--name", "main");

@@ -35,7 +35,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    void shouldMeasureAndLeaveTheKeysOfOthersAlone() {
+    void shouldBenchmarkWithoutTouchingExistingKeys() {
         run("kv", "put", "mine", "1");
 
         CtlRun run = run("bench", "run", "--duration", "200ms", "--clients", "1,8");
@@ -47,7 +47,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    void shouldCompareWithAResultAsAWindowsShellSavesIt() throws IOException {
+    void shouldCompareWithResultSavedByWindowsShell() throws IOException {
         CtlRun earlier = run("bench", "run", "--duration", "200ms", "--clients", "2", "-o", "json");
         Path file = home.resolve("before.json");
         Files.write(file, ("\uFEFF" + earlier.out().replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE));
@@ -59,7 +59,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    void shouldExitTenIfSomethingIsSlower() throws IOException {
+    void shouldExitTenOnRegression() throws IOException {
         Path before = result("before.json", 1000);
 
         assertThat(run(
@@ -85,7 +85,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    void shouldNameAFileThatIsNoResult() throws IOException {
+    void shouldRejectInvalidResultFile() throws IOException {
         Path file = Files.writeString(home.resolve("notes.txt"), "put 64 1000\n");
 
         CtlRun run = run("bench", "compare", file.toString());
@@ -95,7 +95,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    void shouldAskBeforeItPutsLoadOnAProtectedContext() {
+    void shouldRequireConfirmationForProtectedContext() {
         run("context", "add", "prod", "--endpoints", cluster.endpoints(), "--protect");
 
         CtlRun run = CtlRun.with(home).run("bench", "run", "--context", "prod", "--duration", "200ms");

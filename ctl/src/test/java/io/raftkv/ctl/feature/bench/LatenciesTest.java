@@ -9,40 +9,40 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 
 final class LatenciesTest {
-    private final BenchLatencyHistogram latencies = new BenchLatencyHistogram();
+    private final BenchLatencyHistogram benchLatencyHistogram = new BenchLatencyHistogram();
 
     @Test
-    void shouldKnowPercentilesToWithinTwoPercent() {
+    void shouldEstimatePercentilesWithinTwoPercent() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         long[] nanos = random.longs(10_000, 0, 63)
                 .map(bits -> random.nextLong() >>> (1 + bits))
                 .toArray();
-        Arrays.stream(nanos).forEach(latencies::record);
+        Arrays.stream(nanos).forEach(benchLatencyHistogram::record);
         Arrays.sort(nanos);
 
         for (double share : new double[] {0.01, 0.5, 0.99, 1}) {
-            assertThat(latencies.percentile(share).toNanos())
+            assertThat(benchLatencyHistogram.percentile(share).toNanos())
                     .as("share %s, seed %s", share, seed)
                     .isCloseTo(nanos[(int) (share * nanos.length) - 1], Percentage.withPercentage(2));
         }
     }
 
     @Test
-    void shouldJoinWhatManyClientsSaw() {
+    void shouldMergeHistograms() {
         BenchLatencyHistogram other = new BenchLatencyHistogram();
-        latencies.record(10);
+        benchLatencyHistogram.record(10);
         other.record(Duration.ofSeconds(7).toNanos());
 
-        latencies.add(other);
+        benchLatencyHistogram.add(other);
 
-        assertThat(latencies.count()).isEqualTo(2);
-        assertThat(latencies.percentile(0.5)).isEqualTo(Duration.ofNanos(10));
-        assertThat(latencies.percentile(1)).isEqualTo(Duration.ofSeconds(7));
+        assertThat(benchLatencyHistogram.count()).isEqualTo(2);
+        assertThat(benchLatencyHistogram.percentile(0.5)).isEqualTo(Duration.ofNanos(10));
+        assertThat(benchLatencyHistogram.percentile(1)).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
-    void shouldSayZeroOfNothing() {
-        assertThat(latencies.percentile(0.99)).isZero();
+    void shouldReturnZeroWhenEmpty() {
+        assertThat(benchLatencyHistogram.percentile(0.99)).isZero();
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ConfigApplyCommandTest {
     @Test
-    void shouldSayWhyNoNodeAnswers(@TempDir Path home) throws Exception {
+    void shouldReportWhyNoNodeResponds(@TempDir Path home) throws Exception {
         String endpoints;
         try (FakeCluster cluster = FakeCluster.of(1)) {
             endpoints = cluster.endpoints();
@@ -25,7 +25,7 @@ final class ConfigApplyCommandTest {
 
     /** The first node would speak to nobody any more, and nobody to it. */
     @Test
-    void shouldNotSwitchTlsOnOneNodeAfterAnother(@TempDir Path home) throws Exception {
+    void shouldRefuseRollingTlsChange(@TempDir Path home) throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             for (String key : new String[] {"tls.enabled", "raft.tls.enabled"}) {
                 CtlRun run = CtlRun.with(home)

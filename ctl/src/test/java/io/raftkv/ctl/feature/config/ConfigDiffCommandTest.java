@@ -53,7 +53,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayThatNothingDiffers() {
+    void shouldReportNoDifferences() {
         CtlRun run = run("config", "diff");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -83,7 +83,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldShowWhatIsExpectedToDifferOnlyWhenAskedAndNotCountIt() {
+    void shouldShowExpectedDifferencesOnlyOnRequestWithoutFailing() {
         CtlRun run = run("config", "diff", "--all");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -93,7 +93,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayWhichNodeIsDownAndCompareTheOthers() {
+    void shouldReportDownNodeAndCompareOthers() {
         cluster.node(2).stop();
         cluster.node(3).configure("wal.batch_size", "7", "file", false);
 
@@ -105,7 +105,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldNotCallItAComparisonWhenNobodyAnswers() {
+    void shouldFailWhenNoNodeIsReachable() {
         cluster.close();
 
         CtlRun run = run("config", "diff");
@@ -116,7 +116,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayThatItMayNotAsk() {
+    void shouldReportAccessDenied() {
         for (int i = 1; i <= 3; i++) {
             cluster.node(i).failNext(ErrorCode.FORBIDDEN);
         }
@@ -124,7 +124,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldCompareAFileWithAllNodesWithoutTheirOwnKeys() throws IOException {
+    void shouldCompareFileWithAllNodesIgnoringNodeSpecificKeys() throws IOException {
         cluster.node(2).configure("wal.batch_size", "50", "flag", false);
         String file = file("raft: {node_id: node9}\nwal: {batch_size: 50}\n");
 
@@ -137,7 +137,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldCompareAFileWithTheNodeThatItIsFor() throws IOException {
+    void shouldCompareFileWithItsTargetNode() throws IOException {
         String file = file("raft: {node_id: node2}\nwal: {segment_size: 65536KiB, batch_size: \"${SIZE}\"}\n");
 
         CtlRun same = run("config", "diff", file, "--node", "node2");
@@ -150,7 +150,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayWhatARestartWouldChange() throws IOException {
+    void shouldReportChangesPendingRestart() throws IOException {
         String file = file("raft: {node_id: node1}\nwal: {batch_size: 200, segment_size: 1MiB}\n");
         cluster.node(1).configFile(file);
         cluster.node(1).configure("wal.segment_size", "64MiB", "environment", false);
@@ -170,7 +170,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldReadFilesAsEditorsSaveThem() throws IOException {
+    void shouldHandleCommonFileEncodings() throws IOException {
         Path file = home.resolve("config.yaml");
         Files.writeString(file, "\uFEFFwal: {batch_size: 200}\r\n", StandardCharsets.UTF_16LE);
         cluster.node(1).configFile(file.toString());
@@ -185,7 +185,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayThatANodeWouldNotStartAgain() throws IOException {
+    void shouldWarnWhenConfigFileWouldPreventRestart() throws IOException {
         cluster.node(1).configFile(file("wal: {batch_sise: 200}\n"));
 
         CtlRun run = run("config", "diff");
@@ -194,7 +194,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldSayThatTheFileOnAHostCouldNotBeRead() {
+    void shouldWarnWhenHostConfigFileIsUnreadable() {
         cluster.node(1).configFile(home.resolve("nowhere.yaml").toString());
 
         CtlRun run = run("config", "diff");
@@ -204,7 +204,7 @@ final class ConfigDiffCommandTest {
     }
 
     @Test
-    void shouldNameWhatIsWrongOnTheCommandLine() throws IOException {
+    void shouldReportInvalidArguments() throws IOException {
         assertThat(run("config", "diff", home.resolve("nowhere").toString()).code())
                 .isEqualTo(ExitCode.NOT_FOUND);
         CtlRun broken = run("config", "diff", file("wal: {batch_size: many}"));

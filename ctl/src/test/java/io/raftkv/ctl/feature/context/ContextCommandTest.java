@@ -20,7 +20,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldRememberAClusterAndChooseIt() {
+    void shouldAddAndSelectContext() {
         run("context", "add", "one", "--endpoints", "http://one:8080");
         run("context", "add", "two", "--node", "id=n1,http=http://two:8080,ssh=two,data_dir=/d", "--protect");
 
@@ -37,7 +37,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldFindItsFilesFromAnyDirectory() throws Exception {
+    void shouldStoreAbsoluteFilePaths() throws Exception {
         run("context", "add", "prod", "--endpoints", "n1", "--token-file", "token", "--ca", "ca.pem");
 
         assertThat(Files.readString(home.resolve("config/raftkvctl/config.yaml")))
@@ -63,7 +63,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldReadAnInventoryFromBeforeSudoWasInIt() throws Exception {
+    void shouldReadLegacyInventoryWithoutSudoField() throws Exception {
         Path file = home.resolve("contexts.yaml");
         Files.writeString(
                 file,
@@ -79,7 +79,7 @@ final class ContextCommandTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"ssh=-oProxyCommand=x", "service=-h", "service=a b", "service=a/b", "sudo=perhaps", "ssh=a b"})
-    void shouldRefuseWhatAProgramWouldTakeForAnOption(String field) {
+    void shouldRejectNodeFieldsThatResembleOptions(String field) {
         CtlRun run = run("context", "add", "prod", "--node", "id=n1,http=http://n1:8080," + field);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -112,7 +112,7 @@ final class ContextCommandTest {
 
     /** {@code docker run --env-file} passes on the quotes and line ends of the file. */
     @Test
-    void shouldReadVariablesAsFilesHaveThem() {
+    void shouldStripQuotesAndLineEndingsFromVariables() {
         run("context", "add", "one", "--endpoints", "http://one:1");
         run("context", "add", "two", "--endpoints", "http://two:1");
 
@@ -129,7 +129,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldSayThatAVariableWinsOverTheChoice() {
+    void shouldWarnWhenVariableOverridesSelectedContext() {
         run("context", "add", "one", "--endpoints", "http://one:1");
         run("context", "add", "two", "--endpoints", "http://two:1");
 
@@ -142,7 +142,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldRefuseAMisspeltKey() throws Exception {
+    void shouldRejectMisspelledKey() throws Exception {
         Path file = home.resolve("contexts.yaml");
         Files.writeString(file, "contexts:\n- name: prod\n  protcted: true\n  endpoints: [http://p:1]\n");
 
@@ -153,7 +153,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldNotGoElsewhereWhenTheNamedFileIsMissing() {
+    void shouldNotFallBackWhenExplicitConfigFileIsMissing() {
         CtlRun run = run("status", "--config", home.resolve("missing.yaml").toString());
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -174,7 +174,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldReplaceOnlyWhenToldSo() {
+    void shouldRequireReplaceOptionToOverwriteContext() {
         run("context", "add", "one", "--endpoints", "http://one:8080");
 
         assertThat(run("context", "add", "one", "--endpoints", "http://uno:8080")
@@ -186,7 +186,7 @@ final class ContextCommandTest {
     }
 
     @Test
-    void shouldJudgeAConfigurationWithTheAgentsOwnReader() throws Exception {
+    void shouldValidateConfigurationWithAgentParser() throws Exception {
         Path file = home.resolve("config.yaml");
         Files.writeString(file, "raft:\n  node_idd: x\n");
 

@@ -19,7 +19,7 @@ final class DataCommandTest {
     Path home;
 
     @Test
-    void shouldAskTheAgentsProgramAndShowWhatItSays() throws IOException {
+    void shouldRunAgentBinaryAndRelayOutput() throws IOException {
         agent("echo \"$@\"; echo 'raftkv-agent: warning: a remark' >&2");
 
         CtlRun run = ctl("data", "wal-dump", "--from", "3", "--to", "9", "--values", "/srv/data dir");
@@ -30,7 +30,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldGiveResultsInTheFormOfItsOwnCommands() throws IOException {
+    void shouldAddApiVersionToJsonResults() throws IOException {
         agent("printf '{\\n \"kind\" : \"CheckResult\",\\n \"findings\" : [ ]\\n}\\n'; exit 11");
 
         CtlRun run = ctl("data", "verify", "-o", "json", "/srv");
@@ -41,7 +41,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldGiveOneObjectALineForAStream() throws IOException {
+    void shouldStreamOneJsonObjectPerLine() throws IOException {
         agent("echo '{\"kind\":\"WalEntry\",\"index\":1}'; echo '{\"kind\":\"WalVerdict\",\"verdict\":\"whole\"}'");
 
         assertThat(ctl("data", "wal-dump", "-o", "json", "/srv").outLines())
@@ -50,7 +50,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldSayWhyThereIsNoResult() throws IOException {
+    void shouldRelayAgentError() throws IOException {
         agent("echo 'raftkv-agent: an agent (pid 7) is using /srv' >&2; echo '  try: stop it first' >&2; exit 9");
 
         CtlRun run = ctl("data", "hash", "/srv");
@@ -61,7 +61,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldSayWhyForProgramsToo() throws IOException {
+    void shouldRelayAgentErrorAsJson() throws IOException {
         agent("echo '{\"kind\":\"Error\",\"error\":\"in use\",\"exit_code\":9,\"remedy\":\"stop it\"}' >&2; exit 9");
 
         CtlRun run = ctl("data", "hash", "-o", "json", "/srv");
@@ -88,7 +88,7 @@ final class DataCommandTest {
         "143, FAILURE",
         "255, FAILURE"
     })
-    void shouldEndWithWhatTheAgentsProgramMeans(int status, ExitCode meaning) throws IOException {
+    void shouldMapAgentExitStatusToExitCode(int status, ExitCode meaning) throws IOException {
         agent("echo a result; exit " + status);
         assertThat(ctl("data", "hash", "/srv").code()).isEqualTo(meaning);
 
@@ -97,7 +97,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldWantOneDirectoryOrOneNode() throws IOException {
+    void shouldRequireEitherDirectoryOrNode() throws IOException {
         agent("echo never");
 
         assertThat(ctl("data", "verify").code()).isEqualTo(ExitCode.USAGE);
@@ -106,7 +106,7 @@ final class DataCommandTest {
     }
 
     @Test
-    void shouldSayWhereAProgramWasLookedForThatIsNotThere() {
+    void shouldReportPathOfMissingAgentBinary() {
         CtlRun run = CtlRun.with(home)
                 .environment("RAFTKV_AGENT", home.resolve("nothing").toString())
                 .run("data", "verify", "/srv");

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotListTest {
     @Test
-    void shouldListSnapshotsWithTheToolsOfAHost(@TempDir Path home) throws Exception {
+    void shouldListSnapshotsUsingHostCommands(@TempDir Path home) throws Exception {
         Path data = home.resolve("the data");
         Hosts hosts = new Hosts(Map.of(), node -> Optional.empty());
         Host host = hosts.thisMachine();
-        assertThat(SnapshotListCommand.on(host, data)).isEmpty();
+        assertThat(SnapshotListCommand.listOnHost(host, data)).isEmpty();
         DataDirectoryFixture.create(data, 60, 100);
 
-        var usable = SnapshotListCommand.on(host, data).get(0);
+        var usable = SnapshotListCommand.listOnHost(host, data).get(0);
         Path snapshot = Path.of(usable.path());
         String file =
                 ManifestFile.read(new LocalDisk(), snapshot).files().get(0).name();
@@ -32,6 +32,6 @@ final class SnapshotListTest {
 
         assertThat(usable.index()).isEqualTo(60);
         assertThat(usable.problem()).isNull();
-        assertThat(SnapshotListCommand.on(host, data).get(0).problem()).contains(file + " is missing");
+        assertThat(SnapshotListCommand.listOnHost(host, data).get(0).problem()).contains(file + " is missing");
     }
 }

@@ -120,7 +120,7 @@ final class DoctorChecksTest {
                 raftkv_tls_certificate_not_after_timestamp_seconds{file="node.pem"} %d
                 """.formatted(notAfter - validityHours * 3600, notAfter);
         return AgentChecks.of(null, node(true, metrics, Map.of(), ServiceState.RUNNING)).stream()
-                .map(complaint -> complaint.finding().severity())
+                .map(doctorFinding -> doctorFinding.finding().severity())
                 .toList();
     }
 
@@ -136,9 +136,9 @@ final class DoctorChecksTest {
 
     private static List<String> codes(List<DoctorFinding> complaints) {
         assertThat(complaints)
-                .allSatisfy(complaint -> assertThat(Files.exists(PAGES.resolve(complaint.page() + ".md"))
-                                || Files.exists(PAGES.resolve("alerts/" + complaint.page() + ".md")))
-                        .as("page %s", complaint.page())
+                .allSatisfy(doctorFinding -> assertThat(Files.exists(PAGES.resolve(doctorFinding.page() + ".md"))
+                                || Files.exists(PAGES.resolve("alerts/" + doctorFinding.page() + ".md")))
+                        .as("page %s", doctorFinding.page())
                         .isTrue());
         return complaints.stream().map(DoctorFinding::code).toList();
     }
@@ -149,7 +149,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldTellTheSlowNetworkOfALeaderFromThatOfAFollower() {
+    void shouldDistinguishSlowLeaderNetworkFromSlowFollowerNetwork() {
         assertThat(roundTrips(0.002, 0.1)).isEmpty();
         assertThat(roundTrips(0.002, 0.4)).singleElement().satisfies(slow -> {
             assertThat(slow.code()).isEqualTo("SLOW_NETWORK");
@@ -171,7 +171,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldSeeEachFaultInTheFiguresOfAnAgent() {
+    void shouldDetectEachFaultInAgentMetrics() {
         assertThat(agent("segments_total 3.0", "segments_total 101.0")).containsExactly("LOG_SEGMENTS");
         assertThat(agent("fsync_duration_seconds_sum 4.0", "fsync_duration_seconds_sum 300.0"))
                 .containsExactly("SLOW_DISK");
@@ -196,7 +196,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldTellHowSlowWritesAre() {
+    void shouldReportWriteLatency() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
                 .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
         List<DoctorFinding> complaints = AgentChecks.of(null, node(true, slow, Map.of(), ServiceState.RUNNING));
@@ -207,7 +207,7 @@ final class DoctorChecksTest {
 
     /** On a machine that has too much to do, everything is late, whatever its disk and its agent are like. */
     @Test
-    void shouldNotBlameAnAgentForItsOverloadedMachine() {
+    void shouldNotReportAgentLatencyOnOverloadedHost() {
         String slow = HEALTHY.replace("le=\"0.01\"} 995.0", "le=\"0.01\"} 100.0")
                 .replace("le=\"0.1\"} 1000.0", "le=\"0.1\"} 980.0");
         NodeFacts busy = node(true, slow, Map.of("load", "9"), ServiceState.RUNNING);
@@ -219,7 +219,7 @@ final class DoctorChecksTest {
 
     /** Both sides report a difference between replicas, and only one of them is wrong. */
     @Test
-    void shouldAccuseOnlyTheReplicaThatTheMajorityContradicts() {
+    void shouldFlagOnlyReplicaThatDivergesFromMajority() {
         String right = "58db17fbc7ca05432ebab70cdf390c12";
         String wrong = "58db17fbc7ca05442ebab70cdf390c13";
         String report = "replicas differ at index 1000: %s=" + right + " node3=" + wrong + ". Remedy: replace it";
@@ -232,7 +232,7 @@ final class DoctorChecksTest {
 
         assertThat(codes(complaints)).containsExactly("DATA_DIFFERS");
         assertThat(complaints.get(0).remedy()).isEqualTo("raftkvctl replace node3");
-        assertThat(nodes).allSatisfy(node -> assertThat(node.problems()).allMatch(DivergenceCheck::isAbout));
+        assertThat(nodes).allSatisfy(node -> assertThat(node.problems()).allMatch(DivergenceCheck::isDivergence));
 
         DoctorFinding undecided = DivergenceCheck.of(cluster(List.of(nodes.get(0), status("node3", true))))
                 .get(0);
@@ -241,10 +241,11 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldSayThatAClusterWasLeftHalfClosed() {
-        assertThat(ClusterChecks.halfClosed(List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
+    void shouldReportPartlySecuredCluster() {
+        assertThat(ClusterChecks.checkPartlySecured(
+                        List.of(with("tls.plain", "refused"), with("auth.anonymous", "none"))))
                 .isEmpty();
-        assertThat(ClusterChecks.halfClosed(List.of(with("raft.tls.plain", "accepted")))
+        assertThat(ClusterChecks.checkPartlySecured(List.of(with("raft.tls.plain", "accepted")))
                         .map(DoctorFinding::evidence))
                 .contains("the cluster is only partly secured: raft.tls.plain: accepted on node1");
     }
@@ -269,7 +270,7 @@ final class DoctorChecksTest {
 
     /** While systemd starts a service, that it will fail again shows only in what happened before. */
     @Test
-    void shouldTellAServiceThatEndsAtEachStartFromOneThatStarts() {
+    void shouldDistinguishCrashLoopFromStartup() {
         ExitReason refusal = new ExitReason(
                 "node1 runs on an old copy of its data",
                 Optional.of("run raftkvctl replace node1: it receives it anew"));
@@ -287,7 +288,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldSeeWhatIsWrongWithAMachine() {
+    void shouldDetectHostProblems() {
         Map<String, String> healthy =
                 Map.of("inodes", "40", "NRestarts", "0", "User", "raftkv", "MemoryMax", "infinity");
         assertThat(codes(HostChecks.of(null, node(true, HEALTHY, healthy, ServiceState.RUNNING))))
@@ -313,7 +314,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldSeeAProgramThatHasThePortOfANodeThatDoesNotStart() {
+    void shouldDetectPortConflictOfFailedNode() {
         NodeFacts facts = node(false, HEALTHY, Map.of("listener", "8080 4711 nginx"), ServiceState.FAILED);
 
         List<DoctorFinding> complaints = HostChecks.of(null, facts);
@@ -333,7 +334,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldNameEachOldDirectoryAndDeleteOne() {
+    void shouldListOldDirectoriesAndSuggestDeletingOne() {
         Map<String, String> host =
                 Map.of("old1", "864000 2048 /srv/my data.backup.1", "old2", "7200 1024 /srv/my data.removed.2");
 
@@ -345,7 +346,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldOfferNoStartThatCannotWork(@TempDir Path directory) throws IOException {
+    void shouldNotOfferStartThatWouldFail(@TempDir Path directory) throws IOException {
         NodeFacts masked = node(false, HEALTHY, Map.of("LoadState", "masked"), ServiceState.STOPPED);
         ExitReason words = new ExitReason("/etc/raftkv/config.yaml:14: storage_x: unknown key", Optional.empty());
         NodeFacts misconfigured = new NodeFacts(
@@ -364,11 +365,11 @@ final class DoctorChecksTest {
         assertThat(first.remedy()).contains("ssh node1 systemctl unmask raftkv; then: raftkvctl node start node1");
         assertThat(second.remedy()).startsWith("correct /etc/raftkv/config.yaml:14");
         assertThat(List.of(first, second))
-                .allMatch(complaint -> complaint.cure().isEmpty());
+                .allMatch(doctorFinding -> doctorFinding.cure().isEmpty());
     }
 
     @Test
-    void shouldGiveDataToItsOwnerBeforeTheServiceIsStarted(@TempDir Path directory) throws IOException {
+    void shouldFixDataOwnershipBeforeStartingService(@TempDir Path directory) throws IOException {
         Invocation invocation = invocation(directory);
         Map<String, String> host = Map.of("User", "raftkv", "owner", "root", "foreign", "/var/lib/raftkv/1.wal");
 
@@ -378,7 +379,7 @@ final class DoctorChecksTest {
     }
 
     @Test
-    void shouldCompareClocksOnlyAsFarAsAskingAllows() {
+    void shouldReportClockSkewOnlyBeyondMeasurementError() {
         NodeFacts here = node(true, HEALTHY, Map.of(), ServiceState.RUNNING);
         for (double error : new double[] {0.1, 5}) {
             NodeFacts ahead = new NodeFacts(
@@ -389,7 +390,7 @@ final class DoctorChecksTest {
                     here.service(),
                     here.lastWords(),
                     Optional.of(look(Map.of(), 3, error)));
-            assertThat(codes(HostChecks.clocks(List.of(here, ahead))))
+            assertThat(codes(HostChecks.checkClocks(List.of(here, ahead))))
                     .isEqualTo(error < 1 ? List.of("CLOCKS") : List.of());
         }
     }

@@ -77,7 +77,7 @@ final class DoctorIT {
     }
 
     @Test
-    void shouldNameTheRemedyOfANodeThatIsDownOrDrained() throws Exception {
+    void shouldSuggestRemedyForDownOrDrainedNode() throws Exception {
         startPlayground();
         long before = System.currentTimeMillis();
         program.succeed("node", "stop", "node2", "--yes");
@@ -101,10 +101,10 @@ final class DoctorIT {
         assertThat(program.ctl("doctor", "--fix", "--yes").err()).contains("undrain node3");
         awaitGone("NODE_DRAINED");
 
-        shouldSeeWhoHasThePortOfANode();
+        shouldIdentifyProcessHoldingNodePort();
     }
 
-    private void shouldSeeWhoHasThePortOfANode() throws Exception {
+    private void shouldIdentifyProcessHoldingNodePort() throws Exception {
         int port = URI.create(program.agents().get("node2")).getPort();
         program.succeed("playground", "kill", "node2");
         try (ServerSocket other = new ServerSocket()) {
@@ -120,7 +120,7 @@ final class DoctorIT {
     }
 
     @Test
-    void shouldSeeSettingsThatDoNotFit() throws Exception {
+    void shouldDetectUnsuitableSettings() throws Exception {
         startPlayground();
         program.succeed(
                 "config",
@@ -172,7 +172,7 @@ final class DoctorIT {
     }
 
     @Test
-    void shouldSeeThatADiskHasLostDataAndLetTheNodeBeginAnew() throws Exception {
+    void shouldDetectDataLossAndRebuildNode() throws Exception {
         startPlayground();
         program.succeed("kv", "put", "kept", "value");
         try (SmallDisk full = SmallDisk.at(data("node3").resolve("snapshots"), 4)) {
@@ -209,7 +209,7 @@ final class DoctorIT {
 
     /** An agent with certificates for clients and for members, and an operator with a token, all for a few days only. */
     @Test
-    void shouldWarnBeforeACertificateOrATokenEnds() throws Exception {
+    void shouldWarnBeforeCertificateOrTokenExpires() throws Exception {
         List<Integer> ports = FreePorts.choose(2);
         String url = "https://127.0.0.1:" + ports.get(0);
         Path token = home.resolve("token");
@@ -245,7 +245,7 @@ final class DoctorIT {
     private void certifyFor(int days) throws Exception {
         CertificateGenerator maker = TestAuthority.days(-365, days);
         IssuedCertificate authority = maker.authority("CA");
-        IssuedCertificate node = maker.node(authority, "node", List.of("127.0.0.1"));
+        IssuedCertificate node = maker.issueNode(authority, "node", List.of("127.0.0.1"));
         Files.writeString(home.resolve("node.key"), PemFiles.text(node.key()));
         Files.writeString(
                 home.resolve("node.pem"), PemFiles.text(node.certificate()) + PemFiles.text(authority.certificate()));

@@ -55,7 +55,7 @@ class HistoryChecksTest {
     private record Change(HistoryMetric measure, long value, IntPredicate when) {}
 
     @Test
-    void shouldSaySinceWhenPutsAreSlowAndWhoseDiskIs() {
+    void shouldReportStartOfSlowPutsAndNodeWithSlowDisk() {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
         set(FORCE_P99_MICROS, 110_000, age -> age <= NINE_TWELVE);
 
@@ -70,7 +70,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldFindEachFigureThatHasRisenByItself() {
+    void shouldDetectEachElevatedMetricIndependently() {
         set(GET_P99_MICROS, 30_000, age -> age <= 10);
         set(FORCE_P99_MICROS, 30_000, age -> age <= 20);
         set(ROUND_TRIP_MICROS, 30_000, age -> age <= 30);
@@ -88,7 +88,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldDateTheFindingOfAFixedLimitInsteadOfRepeatingIt() {
+    void shouldAddStartTimeToThresholdFindingInsteadOfDuplicatingIt() {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
 
         HistoryCheckResult result =
@@ -101,7 +101,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldSeeThroughHourlySpikesAndALull() {
+    void shouldFindStartTimeDespiteHourlySpikesAndBriefRecovery() {
         set(PUT_P99_MICROS, 60_000, age -> age <= NINE_TWELVE && (age < 40 || age > 50));
         set(PUT_P99_MICROS, 400_000, age -> age % 60 == 7);
 
@@ -111,14 +111,14 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldNotLetANightlyBackupHideWhatBeganHoursBefore() {
+    void shouldNotLetNightlyBackupMaskEarlierSlowdown() {
         set(PUT_P99_MICROS, 120_000, age -> age % DAY < 20 || age <= 300);
 
         assertThat(codes()).containsExactly("PUTS_SLOWER");
     }
 
     @Test
-    void shouldBeSilentAboutJobsThatAreSlowEveryNightOrEveryWeek() {
+    void shouldIgnoreNightlyAndWeeklySlowdowns() {
         minutes = 8 * DAY;
         // The clocks have changed since last night.
         set(PUT_P99_MICROS, 120_000, age -> age < 20 || age > DAY && age % DAY >= 60 && age % DAY < 80);
@@ -128,7 +128,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldBeSilentAboutWhatIsShortOverOrHarmless() {
+    void shouldIgnoreBriefResolvedOrMinorSlowdowns() {
         set(PUT_P99_MICROS, 900_000, age -> age < 4);
         set(FORCE_P99_MICROS, 900_000, age -> age > 0 && age < 60);
         set(GET_P99_MICROS, 8_000, age -> age < 60);
@@ -137,7 +137,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldBeSilentAboutAFewRequests() {
+    void shouldIgnoreSlowdownAtLowRequestVolume() {
         set(PUT_P99_MICROS, 900_000, age -> age < 60);
         set(FORCE_P99_MICROS, 900_000, age -> age < 60);
         set(PUTS, 5, age -> age < 60);
@@ -146,7 +146,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldBeSilentOnceTheSlowRequestsHaveCeased() {
+    void shouldIgnoreSlowdownAfterRequestsStop() {
         set(PUT_P99_MICROS, 900_000, age -> age < 60);
         set(PUTS, 0, age -> age < 4);
 
@@ -154,7 +154,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldBeSilentAboutTheMinutesAfterAStart() {
+    void shouldIgnoreSlowdownDuringWarmup() {
         set(PUT_P99_MICROS, 900_000, age -> age <= 8);
         set(STARTS, 1, age -> age == 8);
 
@@ -162,7 +162,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldBeSilentAboutANoisyDisk() {
+    void shouldIgnoreNoisyDisk() {
         long seed = Long.getLong("raftkv.seed", 1);
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
@@ -175,7 +175,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldOnlyRemarkOnAYoungCluster() {
+    void shouldOnlyAddNoteWhenHistoryIsTooShort() {
         set(PUT_P99_MICROS, 120_000, age -> age <= NINE_TWELVE);
         minutes = NINE_TWELVE + 20;
         assertThat(check()).isEqualTo(new HistoryCheckResult(List.of(), List.of()));
@@ -190,9 +190,9 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldOnlyRemarkOnNodesThatTellNothing() {
-        others.add(NodeHistory.unknown("node1", NodeHistory.TOO_OLD));
-        others.add(NodeHistory.unknown("node3", "this token may not"));
+    void shouldOnlyAddNoteForNodesWithoutHistory() {
+        others.add(NodeHistory.unavailable("node1", NodeHistory.TOO_OLD));
+        others.add(NodeHistory.unavailable("node3", "this token may not"));
 
         assertThat(check())
                 .isEqualTo(new HistoryCheckResult(
@@ -203,7 +203,7 @@ class HistoryChecksTest {
     }
 
     @Test
-    void shouldWarnOfWhatIsFullWithinAMonthAndRemarkOnALaterDate() {
+    void shouldWarnIfFullWithinAMonthAndOnlyNoteLaterDates() {
         grow(age -> 512 + 10 * 24 + age, age -> 900 - age / 2);
         assertThat(check().complaints())
                 .extracting(found -> found.code() + ": " + found.evidence() + ": " + found.remedy())
@@ -233,8 +233,8 @@ class HistoryChecksTest {
                 .toList();
     }
 
-    private void set(HistoryMetric measure, long value, IntPredicate when) {
-        changes.add(new Change(measure, value, when));
+    private void set(HistoryMetric historyMetric, long value, IntPredicate when) {
+        changes.add(new Change(historyMetric, value, when));
     }
 
     private static long millis(int age) {
@@ -277,9 +277,10 @@ class HistoryChecksTest {
                 List.of(found),
                 ZoneOffset.UTC);
         result.complaints()
-                .forEach(complaint -> assertThat(List.of("", "alerts/"))
-                        .anySatisfy(folder -> assertThat(Path.of("../runbooks/" + folder + complaint.page() + ".md"))
-                                .exists()));
+                .forEach(doctorFinding -> assertThat(List.of("", "alerts/"))
+                        .anySatisfy(
+                                folder -> assertThat(Path.of("../runbooks/" + folder + doctorFinding.page() + ".md"))
+                                        .exists()));
         return result;
     }
 }

@@ -56,7 +56,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldPutAKeyWithATtlAndSayOnceThatTheWayBackCloses() {
+    void shouldPutKeyWithTtlAndWarnOnceThatItPreventsDowngrade() {
         assertThat(run("kv put k v --ttl 2w --dry-run").out()).contains(WAY_BACK);
         assertThat(run("kv put k v --ttl 2w").err()).contains(WAY_BACK);
         CtlRun again = run("kv put k v --ttl 90s");
@@ -68,13 +68,13 @@ final class ExpiringKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"999ms", "367d", "soon"})
-    void shouldRefuseATtlThatNoAgentTakes(String ttl) {
+    void shouldRejectInvalidTtlWithoutSendingRequest(String ttl) {
         assertThat(run("kv put k v --ttl " + ttl).code()).isEqualTo(ExitCode.USAGE);
         assertThat(cluster.node(1).requests()).isEmpty();
     }
 
     @Test
-    void shouldShowTheTimeLeftOrTheSession() {
+    void shouldShowRemainingTtlOrSession() {
         putOneOfEachKind();
 
         assertThat(run("kv get timed -o wide").out()).contains("in 30s");
@@ -90,7 +90,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldExportTheTimeLeftAndNoKeyOfASession() {
+    void shouldExportRemainingTtlAndSkipSessionKeys() {
         putOneOfEachKind();
 
         CtlRun export = run("kv export");
@@ -104,7 +104,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldSayThatFilesLoseTheTime() {
+    void shouldWarnThatDirectoryExportDropsTtls() {
         putOneOfEachKind();
         Path tree = home.resolve("tree");
 
@@ -120,13 +120,13 @@ final class ExpiringKeysTest {
             {'key':'a','value':'1','ttl_ms':31622409000}      | 31622400000
             key,value,ttl_ms\\nb,1,\\na,1,7000                | 7000
             """)
-    void shouldImportTheTimeLeftAsNearAsAnAgentTakesIt(String text, long millis) {
+    void shouldImportNearestValidTtl(String text, long millis) {
         assertThat(given(text.translateEscapes(), "kv import").code()).isEqualTo(ExitCode.OK);
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(millis));
     }
 
     @Test
-    void shouldKeepTheTtlOfAValueThatTravelsAlone() {
+    void shouldKeepTtlOfLargeUnbatchedValue() {
         given("{'key':'a','ttl_ms':2000,'value':'" + "x".repeat(300_000) + "'}", "kv import");
 
         assertThat(cluster.life("a")).isEqualTo(new KeyTtl.Timed(2000));
@@ -134,7 +134,7 @@ final class ExpiringKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "1.5", "'30s'", "true", "31700000000", "99999999999999999999", "5,'session':'58'"})
-    void shouldWriteNothingOfAFileWithABadTtl(String ttl) {
+    void shouldRejectFileWithInvalidTtlWithoutWriting(String ttl) {
         CtlRun run = given(PLAIN + "{'key':'a','value':'1','ttl_ms':" + ttl + "}", "kv import");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -143,7 +143,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldImportNoKeyOfASession() {
+    void shouldSkipSessionKeysOnImport() {
         CtlRun run = given("{'key':'lock','value':'1','session':'58'}\n" + PLAIN, "kv import");
 
         assertThat(run.err()).contains("1 key belongs to a session and is skipped");
@@ -159,7 +159,7 @@ final class ExpiringKeysTest {
                 "[{'LockIndex':1,'Key':'a','Flags':0,'Value':'MQ==','CreateIndex':1,'Session':'adf4238a-882b'},"
                         + "{'LockIndex':0,'Key':'b','Flags':0,'Value':'MQ==','CreateIndex':1}]"
             })
-    void shouldLetLeasedKeysOfOtherStoresExpireOnlyWhenAsked(String export) {
+    void shouldExpireImportedLeasedKeysOnlyWithLeaseTtlOption(String export) {
         assertThat(given(export, "kv import").err()).contains("nothing will expire; use --lease-ttl TIME");
         assertThat(cluster.life("a")).isEqualTo(KeyTtl.PERMANENT);
 
@@ -169,7 +169,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldSayInThePlanOfAnImportWhetherItClosesTheWayBack() {
+    void shouldShowInDryRunWhetherImportPreventsDowngrade() {
         assertThat(given(PLAIN, "kv import --dry-run").out()).doesNotContain(WAY_BACK);
         assertThat(given(TIMED, "kv import --dry-run").out()).contains(WAY_BACK);
         assertThat(cluster.node(1).requests()).allMatch(request -> request.startsWith("GET"));
@@ -181,7 +181,7 @@ final class ExpiringKeysTest {
     }
 
     @Test
-    void shouldImportNothingAndSayItOnceWhereAnAgentIsTooOld() {
+    void shouldImportNothingAndReportOnceWhenAgentIsTooOld() {
         String keys = PLAIN + PLAIN.replace("plain", "other") + TIMED + TIMED.replace("timed", "more");
         cluster.node(1).failNext(ErrorCode.NOT_SUPPORTED);
         CtlRun mixed = given(keys, "kv import");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ImportedDirectoryTest {
     @Test
-    void shouldNameTheOptionForADirectory(@TempDir Path tree) throws Exception {
+    void shouldSuggestDirOptionForDirectory(@TempDir Path tree) throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun run = CtlRun.with(tree).endpoints(cluster.endpoints()).run("kv", "import", tree.toString());
 

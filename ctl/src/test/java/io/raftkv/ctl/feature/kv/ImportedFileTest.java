@@ -75,7 +75,7 @@ final class ImportedFileTest {
             [{"LockIndex":0,"Key":"a","Flags":0,"Value":"MQ==","CreateIndex":1,"ModifyIndex":1}] | 1
             [{"LockIndex":0,"Key":"a","Flags":0,"Value":null,"CreateIndex":1,"ModifyIndex":1}]   | ``
             """)
-    void shouldReadWhatOtherProgramsMakeOfARecord(String text, String value) throws Exception {
+    void shouldReadRecordsReformattedByOtherTools(String text, String value) throws Exception {
         CtlRun run = given(text.translateEscapes(), "kv", "import");
 
         assertThat(run.err()).isEmpty();
@@ -84,21 +84,21 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldNameWhatItCannotTake() {
+    void shouldReportUnknownColumnAndDuplicateKey() {
         assertThat(given("key,value,note\na,1,x\n", "kv", "import").err()).contains("unknown column 'note'");
         assertThat(given("key,value\nport,1\nb,2\nport,3\n", "kv", "import").err())
                 .contains("duplicate key port: stdin:2 and stdin:4");
     }
 
     @Test
-    void shouldSayWhatMayNotBeMeant() {
+    void shouldWarnAboutSuspiciousInput() {
         assertThat(given("key, value\na,1\nb, 2\n", "kv", "import").err()).contains("spaces around", "stdin:3");
         assertThat(cluster.value("b")).isEqualTo(" 2");
         assertThat(given("key,value\n", "kv", "import").err()).contains("stdin has no keys");
     }
 
     @Test
-    void shouldNameLeftoversOfEditorsAlreadyInThePlan() throws Exception {
+    void shouldWarnAboutEditorTempFilesInDryRun() throws Exception {
         Path tree = Files.createDirectory(home.resolve("tree"));
         for (String name : List.of("a", "a~", "#a#", "._a", ".DS_Store")) {
             Files.writeString(tree.resolve(name), "1");
@@ -115,7 +115,7 @@ final class ImportedFileTest {
 
     /** The file is what etcdctl 3.4 printed. */
     @Test
-    void shouldImportWhatEtcdPrints() throws Exception {
+    void shouldImportEtcdExport() throws Exception {
         CtlRun run = run("kv", "import", input("17-etcd.json"));
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -131,7 +131,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldImportWhatPowerShellSavedOfEtcd() throws Exception {
+    void shouldImportEtcdExportSavedByPowerShell() throws Exception {
         byte[] text = Files.readString(Path.of(input("17-etcd.json"))).getBytes(StandardCharsets.UTF_16LE);
         Path file = home.resolve("saved.json");
         Files.write(file, new byte[] {(byte) 0xFF, (byte) 0xFE});
@@ -142,7 +142,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldWriteNothingOfAnExportThatWasCut() throws Exception {
+    void shouldRejectTruncatedExportWithoutWriting() throws Exception {
         String whole = Files.readString(Path.of(input("17-etcd.json"))).strip();
         for (String end : List.of("\"version\":1}", "\"version\":1},", "\"aGVs", "]", "4")) {
             String cut = whole.substring(0, whole.lastIndexOf(end) + end.length());
@@ -156,7 +156,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldAskForKeysThatTheExportLacks() {
+    void shouldDetectEtcdExportWithMissingKeysOrValues() {
         String header = "{\"header\":{\"revision\":5},\"kvs\":[";
         String key = "{\"key\":\"YQ==\",\"mod_revision\":2%s}";
 
@@ -171,7 +171,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldImportNothingOfAnEmptyEtcd() {
+    void shouldAcceptEmptyEtcdExport() {
         CtlRun run = given("{\"header\":{\"cluster_id\":1,\"revision\":1}}", "kv", "import");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -179,7 +179,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldImportWhatConsulPrints() throws Exception {
+    void shouldImportConsulExport() throws Exception {
         CtlRun run = run("kv", "import", "--from=consul", input("18-consul.json"));
 
         assertThat(run.err()).isEqualTo("warning: 1 key has flags: flags are not imported\n");
@@ -191,7 +191,7 @@ final class ImportedFileTest {
 
     /** Whoever decoded the values before the import has files that look almost the same. */
     @Test
-    void shouldAskWhetherAValueIsTextOrBase64() throws Exception {
+    void shouldRequireExplicitFormatWhenValueEncodingIsAmbiguous() throws Exception {
         CtlRun doubtful = run("kv", "import", input("18-consul.json"));
 
         assertThat(doubtful.code()).isEqualTo(ExitCode.USAGE);
@@ -209,7 +209,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldLeaveTextAloneThatLooksLikeBase64() {
+    void shouldNotDecodeTextThatResemblesBase64() {
         assertThat(given("{\"key\":\"a\",\"value\":\"aGVsbG8=\"}", "kv", "import")
                         .err())
                 .isEmpty();
@@ -241,7 +241,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldNameTheLineInAnotherEncodingEvenInADryRun() throws Exception {
+    void shouldReportNonUtf8LineEvenInDryRun() throws Exception {
         CtlRun run = run("kv", "import", input("01-cp1252.ndjson"), "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -249,7 +249,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldNeverMakeOneKeyOfTwoFiles() throws Exception {
+    void shouldRejectNonUtf8FileNamesThatCouldCollide() throws Exception {
         Process tar = new ProcessBuilder("tar", "-xf", input("03-latin1-names.tar"), "-C", home.toString())
                 .inheritIO()
                 .start();
@@ -263,7 +263,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldFollowALinkThatIsNamed() throws Exception {
+    void shouldFollowSymlinkGivenAsArgument() throws Exception {
         Path tree = Files.createDirectory(home.resolve("tree"));
         Files.writeString(tree.resolve("größe"), "1");
         Path link = Files.createSymbolicLink(home.resolve("link"), tree);
@@ -274,7 +274,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldPointOutTheOptionForADirectory() {
+    void shouldSuggestDirOptionForDirectory() {
         CtlRun run = run("kv", "import", home.toString());
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -282,7 +282,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldSayHowMuchWasWrittenWhenTheImportCannotGoOn() {
+    void shouldReportKeysWrittenWhenImportFails() {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i <= 200; i++) {
             // The first key comes again, so all before it is written first.
@@ -300,7 +300,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldNotTakeAnEmptyInputForAValue() {
+    void shouldRejectEmptyStdinAsValue() {
         CtlRun run = run("kv", "put", "k");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -309,7 +309,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldSayHowToGiveAValueThatBeginsWithADash() {
+    void shouldSuggestDelimiterForValueWithLeadingDash() {
         assertThat(run("kv", "put", "k", "-abc").err()).contains("raftkvctl kv put KEY -- VALUE");
         assertThat(run("kv", "put", "k", "-v").err()).contains("raftkvctl kv put KEY -- VALUE");
         assertThat(run("kv", "put", "k", "--", "-abc").code()).isEqualTo(ExitCode.OK);
@@ -328,7 +328,7 @@ final class ImportedFileTest {
     }
 
     @Test
-    void shouldNameIgnoredFields() {
+    void shouldReportIgnoredFields() {
         String record = "{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":9000,\"ttl_seconds\":9}";
 
         assertThat(given(record, "kv", "import").err()).contains("not imported: ttlMs, ttl_seconds", "ttl_ms");

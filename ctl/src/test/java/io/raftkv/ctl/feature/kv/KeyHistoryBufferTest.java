@@ -25,12 +25,12 @@ final class KeyHistoryBufferTest {
 
         assertThat(found.items()).hasSize(3).allSatisfy(item -> assertThat(item).isInstanceOf(KeyEvent.class));
         assertThat(((KeyEvent) found.items().get(0)).revision()).isEqualTo(999_998);
-        assertThat(found.leftOut()).isEqualTo(999_997);
+        assertThat(found.omitted()).isEqualTo(999_997);
         assertThat(found.gaps()).containsExactly(GAP);
     }
 
     @Test
-    void shouldKeepWhyAKeyWentThatNobodyDeleted() {
+    void shouldKeepDeletionCauseOfExpiredKey() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
         found.add(line(1), GAP);
         found.add(line(2).replace("\"put\"", "\"deleted\",\"cause\":\"expired\""), GAP);
@@ -39,7 +39,7 @@ final class KeyHistoryBufferTest {
     }
 
     @Test
-    void shouldSayWhenAChangeHappenedOfWhichOnlyTheResultIsKnown() {
+    void shouldReportTimeRangeOfChangeInsideGap() {
         KeyHistoryBuffer found = new KeyHistoryBuffer(3);
         found.add(line(1), new Gap(null, GAP.from(), null));
         found.add(GAP);

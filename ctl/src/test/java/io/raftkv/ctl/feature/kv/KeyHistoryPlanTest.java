@@ -75,18 +75,21 @@ final class KeyHistoryPlanTest {
         List<String> read = new ArrayList<>();
         Optional<KeyHistoryPosition> known = Optional.empty();
         for (Optional<KeyHistorySegment> next = plan.next(known); next.isPresent(); next = plan.next(known)) {
-            KeyHistorySegment part = next.get();
+            KeyHistorySegment keyHistorySegment = next.get();
             List<String> words = new ArrayList<>(
-                    part.archives().stream().map(CatalogEntry::id).toList());
-            if (part.living()) {
+                    keyHistorySegment.archives().stream().map(CatalogEntry::id).toList());
+            if (keyHistorySegment.living()) {
                 words.add("log");
             }
             read.add(words.stream().map(this::name).collect(Collectors.joining(" ")));
-            if (part.last()) {
+            if (keyHistorySegment.last()) {
                 break;
             }
-            CatalogEntry end = part.archives().get(part.archives().size() - 1);
-            known = Optional.of(new KeyHistoryPosition(part.epoch(), end.last().index(), end.lastStampMillis()));
+            CatalogEntry end = keyHistorySegment
+                    .archives()
+                    .get(keyHistorySegment.archives().size() - 1);
+            known = Optional.of(
+                    new KeyHistoryPosition(keyHistorySegment.epoch(), end.last().index(), end.lastStampMillis()));
         }
         return read;
     }
@@ -102,7 +105,7 @@ final class KeyHistoryPlanTest {
     }
 
     @Test
-    void shouldTakeTheLogOfTheNodeAsSoonAsItLeadsOn() {
+    void shouldSwitchToNodeWalAsSoonAsItContinuesChain() {
         String last = full(1, 100, 110);
         for (long to = 200; to <= 900; to += 100) {
             last = incremental(last, to);
@@ -114,19 +117,19 @@ final class KeyHistoryPlanTest {
     }
 
     @Test
-    void shouldNeedNoBackupWhereTheNodeHasItsWholeLog() {
+    void shouldSkipBackupsWhenNodeHasCompleteWal() {
         full(1, 100, 110);
         living = Optional.of(new LiveWalRange(1, 1, SIZE / 2));
         assertThat(parts(plan(150, 1000))).containsExactly("log");
         assertThat(parts(plan(50, 1000))).containsExactly("log");
-        assertThat(parts(plan(50, 1000).withoutPast())).containsExactly("100-110 log");
+        assertThat(parts(plan(50, 1000).withoutOlderStates())).containsExactly("100-110 log");
         entries.clear();
         assertThat(parts(plan(50, 1000))).containsExactly("log");
     }
 
     /** Nobody logged what was written between daily full backups, but each shows what became of it. */
     @Test
-    void shouldReadEachFullBackupWhereThereIsNothingElse() {
+    void shouldReadEachFullBackupWhenNoIncrementalsExist() {
         full(1, 100, 110);
         full(1, 200, 210);
         full(1, 300, 310);
@@ -139,7 +142,7 @@ final class KeyHistoryPlanTest {
     }
 
     @Test
-    void shouldReadOnlyWhatCoversTheTime() {
+    void shouldReadOnlyArchivesThatCoverTimeRange() {
         incremental(incremental(incremental(full(1, 100, 110), 200), 300), 400);
         incremental(incremental(full(1, 350, 500), 600), 700);
         assertThat(parts(plan(150, 250))).containsExactly("100-110 200 300");
@@ -149,7 +152,7 @@ final class KeyHistoryPlanTest {
     }
 
     @Test
-    void shouldGoRoundADamagedArchive() {
+    void shouldSkipDamagedArchive() {
         String full = full(1, 100, 110);
         String damaged = incremental(full, 200);
         incremental(damaged, 300);
@@ -159,13 +162,13 @@ final class KeyHistoryPlanTest {
 
     /** After a restore the same indexes are given again; an epoch is called by the second in which it began. */
     @Test
-    void shouldReadOneEpochAfterTheOther() {
+    void shouldReadEpochsInOrder() {
         full(1, 100, 500);
         full(600, 300, 700);
         living = Optional.of(new LiveWalRange(600, 650, SIZE));
         assertThat(parts(plan(150, 1000))).containsExactly("100-500", "300-700 log");
         assertThat(parts(plan(650, 1000))).containsExactly("300-700 log");
         assertThat(parts(plan(150, 550))).containsExactly("100-500");
-        assertThat(parts(plan(150, 1000).withoutLiving())).containsExactly("100-500", "300-700");
+        assertThat(parts(plan(150, 1000).withoutLiveLog())).containsExactly("100-500", "300-700");
     }
 }

@@ -52,7 +52,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldGiveProgramsBase64AndTheRevision() throws Exception {
+    void shouldIncludeBase64ValueAndRevisionInJson() throws Exception {
         setup().run("kv", "put", "k", "hello");
 
         CtlRun run = setup().run("kv", "get", "k", "-o", "json");
@@ -63,7 +63,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldExitFourForAKeyThatIsNotThere() {
+    void shouldExitFourForMissingKey() {
         CtlRun run = setup().run("kv", "get", "nothing");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -85,14 +85,14 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldTakeAnArgumentThatBeginsWithAnAtSignAsItIs() {
+    void shouldNotExpandAtFileArgument() {
         setup().run("kv", "put", "k", "@/etc/passwd");
 
         assertThat(cluster.value("k")).isEqualTo("@/etc/passwd");
     }
 
     @Test
-    void shouldRepeatWhatCertainlyHadNoEffect() {
+    void shouldRetryWriteThatHadNoEffect() {
         cluster.node(1).failNext(ErrorCode.NO_LEADER, ErrorCode.OVERLOADED);
         cluster.node(2).failNext(ErrorCode.NO_LEADER);
 
@@ -103,7 +103,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldNotRepeatAWriteWhoseOutcomeIsUnknown() {
+    void shouldNotRetryWriteWithUnknownOutcome() {
         cluster.node(1).failNext(ErrorCode.OUTCOME_UNKNOWN);
 
         CtlRun run = setup().run("kv", "put", "k", "v");
@@ -115,7 +115,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldNotRepeatAWriteWhoseConnectionWasLost() {
+    void shouldNotRetryWriteAfterConnectionLoss() {
         cluster.node(1).dropConnections();
 
         CtlRun run = setup().run("kv", "put", "k", "v");
@@ -126,7 +126,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldReadElsewhereWhenAConnectionIsLost() {
+    void shouldRetryReadOnAnotherNodeAfterConnectionLoss() {
         setup().run("kv", "put", "k", "v");
         cluster.node(1).dropConnections();
 
@@ -158,7 +158,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldListInOrderPageAfterPage() {
+    void shouldListInOrderAcrossPages() {
         for (int i = 0; i < 25; i++) {
             setup().run("kv", "put", String.format("k%02d", i), "v" + i);
         }
@@ -184,7 +184,7 @@ final class KvCommandTest {
     }
 
     @Test
-    void shouldDeleteAKeyThatIsNotText() {
+    void shouldDeleteBinaryKey() {
         setup().run("kv", "put", "--key-base64", "/wA=", "v");
         assertThat(cluster.keyCount()).isEqualTo(1);
 

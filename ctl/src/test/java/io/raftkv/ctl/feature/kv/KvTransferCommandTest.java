@@ -36,7 +36,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldBringADirectoryTreeThereAndBack() throws Exception {
+    void shouldRoundTripDirectoryTree() throws Exception {
         Path tree = home.resolve("in");
         Random random = new Random(5);
         for (int i = 0; i < 300; i++) {
@@ -79,7 +79,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldReadWhatItWrote() throws Exception {
+    void shouldRoundTripExportFile() throws Exception {
         setup().input(new byte[] {1, (byte) 0xfe}).run("kv", "put", "binary", "-");
         setup().run("kv", "put", "text", "käse");
         Path file = home.resolve("dump.ndjson");
@@ -99,7 +99,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldNameTheLineThatIsNoRecord() {
+    void shouldReportLineOfInvalidRecord() {
         CtlRun run =
                 setup().input("{\"key\":\"a\",\"value\":\"1\"}\n{\"kee\":1}\n").run("kv", "import");
 
@@ -108,7 +108,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldNeverLeaveTheDirectory() {
+    void shouldNotWriteOutsideExportDirectory() {
         setup().run("kv", "put", "../escape", "x");
         setup().run("kv", "put", "/absolute", "x");
         setup().run("kv", "put", "a", "file");
@@ -129,7 +129,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldRefuseADirectoryWithSomethingInIt() throws Exception {
+    void shouldRejectNonEmptyExportDirectory() throws Exception {
         Files.writeString(home.resolve("something"), "x");
 
         CtlRun run = setup().run("kv", "export", "--dir", home.toString());
@@ -138,7 +138,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldNoteAValueThatIsTooLargeAndGoOn() throws Exception {
+    void shouldReportOversizedValueAndContinue() throws Exception {
         Path tree = home.resolve("in");
         Files.createDirectories(tree);
         Files.write(tree.resolve("huge"), new byte[2 << 20]);
@@ -152,7 +152,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldStopAndSayHowToGoOnWhenTheOutcomeIsUnknown() {
+    void shouldStopWithResumeHintWhenOutcomeIsUnknown() {
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 2000; i++) {
             lines.append("{\"key\":\"k").append(i).append("\",\"value\":\"v\"}\n");
@@ -170,7 +170,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldLeaveExistingKeysAloneWithoutListingTheWholeCluster() {
+    void shouldSkipExistingKeysWithoutListingAllKeys() {
         StringBuilder lines = new StringBuilder("{\"key\":\"/w==\",\"key_encoding\":\"base64\",\"value\":\"new\"}\n");
         for (int i = 0; i < 20_000; i++) {
             cluster.put(Bytes.utf8(String.format("k%05d", i)), new byte[] {'o'});
@@ -209,7 +209,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldNotLetKeysControlATerminal() {
+    void shouldEscapeTerminalControlCharactersInKeys() {
         String key = "a\u009b2J\u202eb";
         setup().run("kv", "put", key, "x");
 
@@ -233,7 +233,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldAskForPagesAndNotForEachKey() throws Exception {
+    void shouldFetchPagesInsteadOfIndividualKeys() throws Exception {
         for (int i = 0; i < 3000; i++) {
             cluster.put(Bytes.utf8(String.format("k%04d", i)), new byte[4096]);
         }
@@ -245,7 +245,7 @@ final class KvTransferCommandTest {
     }
 
     @Test
-    void shouldFetchNoPageThatNobodyAskedFor() {
+    void shouldNotFetchPagesBeyondLimit() {
         for (int i = 0; i < 2500; i++) {
             cluster.put(Bytes.utf8(String.format("k%04d", i)), new byte[1]);
         }

@@ -38,7 +38,7 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldGoOnAtAnotherNodeAndNeverShowHalfABatch() throws IOException {
+    void shouldResumeOnAnotherNodeWithoutPrintingPartialBatch() throws IOException {
         String batch = "{'changes':[" + PUT.formatted("b", "2", 12) + "]}\n";
         node("200 {'revision':10}\n{'revision':11,'changes':[" + PUT.formatted("a", "1", 11) + "]}\n" + batch
                 + "{'revi");
@@ -57,7 +57,7 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldSayWhyAKeyWentThatNobodyDeleted() throws IOException {
+    void shouldShowCauseOfAutomaticDeletion() throws IOException {
         node(
                 "200 {'revision':10}\n{'revision':12,'changes':[{'op':'delete','key':'a/a','revision':11,'cause':'expired'},"
                         + "{'op':'delete','key':'a/b','revision':12,'cause':'session'}]}\n");
@@ -82,7 +82,7 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldKeepEachChangeOnOneLineAndTheTerminalAsItIs() throws IOException {
+    void shouldPrintOneEscapedLinePerChange() throws IOException {
         node("200 {'reset':true}\n{'revision':3,'changes':[" + PUT.formatted("a", "x\\n\\u001b[2J", 1)
                 + ",{'op':'put','key':'/w==','key_encoding':'base64','omitted':true,'revision':2}]}\n");
 
@@ -97,7 +97,7 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldNotHideThatChangesWereMissed() throws IOException {
+    void shouldReportMissedChanges() throws IOException {
         node("200 {'revision':10}\n", COMPACTED, COMPACTED);
         node("503 {'code':'DRAINING','error':'drained'}", COMPACTED, "503 {'code':'DRAINING','error':'drained'}");
 
@@ -108,14 +108,14 @@ final class KvWatchCommandTest {
     }
 
     @Test
-    void shouldSayThatOlderAgentsCannotWatch() throws IOException {
+    void shouldReportThatOlderAgentsLackWatchSupport() throws IOException {
         node("404 {'code':'UNKNOWN_PATH','error':'no such path'}");
 
         assertThat(watch("a/").err()).contains("version 1.1 or older");
     }
 
     @Test
-    void shouldRunNothingThatDoesNotStandBehindTheDelimiter() throws IOException {
+    void shouldRunOnlyCommandAfterDelimiter() throws IOException {
         node("200 {'revision':10}\n");
         Path made = home.resolve("made");
 

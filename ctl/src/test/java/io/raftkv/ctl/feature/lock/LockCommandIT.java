@@ -42,7 +42,7 @@ final class LockCommandIT {
     private static KillableCtl program;
 
     private final List<Process> holders = new ArrayList<>();
-    private ProcessTreeFixture brood;
+    private ProcessTreeFixture processTreeFixture;
 
     @BeforeAll
     static void startCluster() {
@@ -60,17 +60,17 @@ final class LockCommandIT {
 
     @BeforeEach
     void prepare() throws IOException {
-        brood = new ProcessTreeFixture(home);
+        processTreeFixture = new ProcessTreeFixture(home);
     }
 
     @AfterEach
     void stop() throws IOException {
         holders.forEach(Process::destroyForcibly);
-        brood.close();
+        processTreeFixture.close();
     }
 
     @Test
-    void shouldGiveTheCommandWhatTheCallerHad() throws Exception {
+    void shouldPassCallersStdioLocaleAndPriorityToCommand() throws Exception {
         String script = "cat; echo $LC_ALL ${LANGUAGE-unset} $(($(nice) - $1)); echo trouble >&2; exit 200";
         ProcessBuilder builder = new ProcessBuilder(
                 "sh",
@@ -135,14 +135,14 @@ final class LockCommandIT {
         KillableCtl.signal("QUIT", holder);
         for (String signal : List.of("USR1", "USR2")) {
             KillableCtl.signal(signal, holder);
-            Await.that("the job gets " + signal, SOON, () -> Files.exists(brood.file(signal)));
+            Await.that("the job gets " + signal, SOON, () -> Files.exists(processTreeFixture.file(signal)));
         }
 
         assertThat(program.said() + Files.readString(home.resolve("out"))).doesNotContain("thread dump");
     }
 
     @Test
-    void shouldListALockThatARestoreBringsBack() throws Exception {
+    void shouldListLockRestoredFromBackup() throws Exception {
         String backup = home.resolve("locked.tar.gz").toString();
         Process holder = hold("returns", "10m", "");
         program.succeed("backup", "create", backup);
@@ -158,18 +158,18 @@ final class LockCommandIT {
     }
 
     @Test
-    void shouldKillTheCommandWhenItIsKilledItself() throws Exception {
+    void shouldKillCommandWhenHolderIsKilled() throws Exception {
         Process holder = hold("killed", "10m", "trap '' TERM HUP");
 
         holder.destroyForcibly();
 
-        brood.awaitEnd();
+        processTreeFixture.awaitEnd();
         assertThat(program.ctl("lock", "killed", "--no-wait", "--", "true").err())
                 .contains("pid " + holder.pid() + ": sh, since");
     }
 
     @Test
-    void shouldHaveEndedTheCommandOfAStoppedHolderWhenTheNextOneBegins() throws Exception {
+    void shouldKillSuspendedHoldersCommandBeforeNextHolderStarts() throws Exception {
         Process holder = hold("stopped", "3s", "trap '' TERM");
         Path seen = home.resolve("seen");
 
@@ -183,7 +183,7 @@ final class LockCommandIT {
                 "-c",
                 look,
                 "sh",
-                brood.file("pids").toString(),
+                processTreeFixture.file("pids").toString(),
                 seen.toString());
         holders.add(next);
         Await.that("the next one runs", SOON, () -> Files.exists(seen));
@@ -200,7 +200,7 @@ final class LockCommandIT {
     /** Last, because the cluster stays without that node. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void shouldKeepTheLockWhenTheLeaderThatItTalksToHangs() throws Exception {
+    void shouldKeepLockWhenConnectedLeaderHangs() throws Exception {
         Map<String, String> urls = program.agents();
         CtlRun status = program.succeed("status", "-o", "json");
         String leader = Json.mapper().readTree(status.out()).findPath("leader").asText();
@@ -211,24 +211,27 @@ final class LockCommandIT {
         Process holder = hold("steady", "14s", script, "--endpoints", first + "," + others);
 
         program.succeed("playground", "pause", leader);
-        Await.that("the time is over", SOON, () -> !holder.isAlive() || Files.exists(brood.file("outlasted")));
+        Await.that(
+                "the time is over",
+                SOON,
+                () -> !holder.isAlive() || Files.exists(processTreeFixture.file("outlasted")));
         program.succeed("playground", "kill", leader);
 
         assertThat(program.ctl("lock", "steady", "--no-wait", "--", "true").code())
                 .isEqualTo(ExitCode.LOCKED);
         KillableCtl.signal("INT", holder);
         assertThat(statusOf(holder)).as(program.said()).isEqualTo(42);
-        assertThat(brood.living()).isEmpty();
+        assertThat(processTreeFixture.living()).isEmpty();
     }
 
     private Process hold(String name, String ttl, String first, String... options) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("lock", name, "--ttl", ttl));
         arguments.addAll(List.of(options));
         arguments.addAll(List.of("--", "sh"));
-        arguments.addAll(brood.arguments(first));
+        arguments.addAll(processTreeFixture.arguments(first));
         Process holder = program.start(arguments.toArray(String[]::new));
         holders.add(holder);
-        brood.awaitStart();
+        processTreeFixture.awaitStart();
         return holder;
     }
 

@@ -36,23 +36,23 @@ final class LockCommandTest {
     private Path home;
 
     private FakeLockAgents agents;
-    private ProcessTreeFixture brood;
+    private ProcessTreeFixture processTreeFixture;
 
     @BeforeEach
     void start() throws IOException {
         agents = new FakeLockAgents();
-        brood = new ProcessTreeFixture(home);
+        processTreeFixture = new ProcessTreeFixture(home);
     }
 
     @AfterEach
     void stop() throws IOException {
         agents.close();
-        brood.close();
+        processTreeFixture.close();
     }
 
     @ParameterizedTest
     @CsvSource({"exit 0, 0", "exit 255, 255", "kill -USR1 $$, 138"})
-    void shouldEndAsTheCommandDoesAndSayNothing(String script, int status) {
+    void shouldExitSilentlyWithCommandStatus(String script, int status) {
         CtlRun run = lock("job", "--", "sh", "-c", script);
 
         assertThat(run.status()).isEqualTo(status);
@@ -61,7 +61,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldGetAndFreeTheLockWhenEveryFirstAnswerIsLost() {
+    void shouldAcquireAndReleaseLockWhenEachFirstResponseIsLost() {
         agents.loseAnswers(OPEN, TAKE, CLOSE);
         Path seen = home.resolve("seen");
 
@@ -73,7 +73,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldTellWhoHasTheLockAndSinceWhen() {
+    void shouldReportLockHolderAndAcquisitionTime() {
         HolderInfo other = new HolderInfo("locks/job", "ada@ops1 pid 4711", "backup.sh", Optional.empty());
         agents.holdByAnother(other.value(Instant.now().minus(Duration.ofDays(2))));
 
@@ -94,7 +94,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldWaitLongerThanAnAgentDoesAndLongerThanItsSessionLives() throws Exception {
+    void shouldKeepWaitingPastAgentWaitLimitAndSessionExpiry() throws Exception {
         agents.holdByAnother("somebody");
         Future<CtlRun> run = inBackground(List.of("job", "--ttl", "3s", "--", "true"));
 
@@ -107,7 +107,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldNotCountTheTimeInLineAsTimeWithTheLock() throws Exception {
+    void shouldNotCountWaitTimeAsHoldTime() throws Exception {
         agents.holdByAnother("somebody");
         Path seen = home.resolve("seen");
         Future<CtlRun> run =
@@ -117,40 +117,40 @@ final class LockCommandTest {
         agents.handOver("me: sh, since 2001-01-01T00:00:00Z");
 
         assertThat(run.get().status()).isZero();
-        assertThat(HolderInfo.since(agents.lastValue()).orElseThrow()).isAfter("2020-01-01T00:00:00Z");
+        assertThat(HolderInfo.acquiredAt(agents.lastValue()).orElseThrow()).isAfter("2020-01-01T00:00:00Z");
         assertThat(seen).hasContent(Long.toString(agents.revision()));
     }
 
     @Test
-    void shouldKeepTheLockWhenItsNodeHangsAndStopWhatIsLeftBehind() throws Exception {
+    void shouldKeepLockWhenNodeHangsAndStopOrphanedProcesses() throws Exception {
         Future<CtlRun> run = hold("4s", "");
 
         agents.hangFirstNode();
         long before = agents.count(RENEW);
         Await.until(() -> agents.count(RENEW) > before);
-        ProcessHandle.of(brood.pid()).orElseThrow().destroyForcibly();
+        ProcessHandle.of(processTreeFixture.pid()).orElseThrow().destroyForcibly();
         Await.until(() -> !agents.isHeld());
 
-        assertThat(brood.living()).isEmpty();
+        assertThat(processTreeFixture.living()).isEmpty();
         assertThat(run.get().status()).isEqualTo(137);
         assertThat(run.get().err()).contains("stopping processes that sh left running");
     }
 
     @Test
-    void shouldAskAndThenForceTheCommandToEndWhenNoRenewalIsConfirmed() throws Exception {
+    void shouldSendSigtermThenSigkillWhenNoRenewalIsConfirmed() throws Exception {
         Future<CtlRun> run = hold("3s", "trap 'touch asked' TERM");
 
         agents.refuse(RENEW, ErrorCode.NO_LEADER);
 
         assertThat(run.get().code()).isEqualTo(ExitCode.LOCKED);
         assertThat(run.get().err()).contains("locks/job was lost: no renewal was confirmed", "NO_LEADER");
-        assertThat(brood.file("asked")).exists();
-        assertThat(brood.living()).isEmpty();
+        assertThat(processTreeFixture.file("asked")).exists();
+        assertThat(processTreeFixture.living()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"true, its session has ended", "false, it is now held by eva"})
-    void shouldKillTheCommandAtOnceWhenTheLockIsGone(boolean withItsSession, String words) throws Exception {
+    void shouldKillCommandImmediatelyWhenLockIsLost(boolean withItsSession, String words) throws Exception {
         Future<CtlRun> run = hold("4s", "trap 'touch asked' TERM");
 
         if (withItsSession) {
@@ -161,12 +161,12 @@ final class LockCommandTest {
 
         assertThat(run.get().code()).isEqualTo(ExitCode.LOCKED);
         assertThat(run.get().err()).contains(words);
-        assertThat(brood.file("asked")).doesNotExist();
-        assertThat(brood.living()).isEmpty();
+        assertThat(processTreeFixture.file("asked")).doesNotExist();
+        assertThat(processTreeFixture.living()).isEmpty();
     }
 
     @Test
-    void shouldKeepALockThatARestoreKeepsAndStillHearOfItsEnd() throws Exception {
+    void shouldKeepLockAcrossRestoreAndStillDetectSessionEnd() throws Exception {
         Future<CtlRun> run = hold("4s", "");
         agents.restore();
         long before = agents.count(RENEW);
@@ -178,7 +178,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldSayThatOlderAgentsHaveNoLocks() {
+    void shouldReportThatOlderAgentsLackLockSupport() {
         agents.refuse(OPEN, ErrorCode.UNKNOWN_PATH);
 
         CtlRun run = lock("job", "--", "true");
@@ -188,7 +188,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldNotWaitForALockThatItMayNotTake() {
+    void shouldNotWaitWhenAccessIsDenied() {
         agents.refuse(TAKE, ErrorCode.FORBIDDEN);
 
         assertThat(lock("job", "--", "true").code()).isEqualTo(ExitCode.ACCESS_DENIED);
@@ -204,7 +204,7 @@ final class LockCommandTest {
         "job --wait 1s --no-wait -- true, cannot be combined with",
         "job --conflict-exit-code 256 -- true, from 0 to 255"
     })
-    void shouldRefuseWhatCannotWorkBeforeItAsksAnAgent(String line, String words) throws IOException {
+    void shouldValidateArgumentsBeforeContactingAgent(String line, String words) throws IOException {
         Path plain = Files.writeString(home.resolve("plain"), "");
 
         CtlRun run = lock(line.replace("PLAIN", plain.toString()).split(" ", -1));
@@ -215,7 +215,7 @@ final class LockCommandTest {
     }
 
     @Test
-    void shouldNameTheCarriageReturnsOfAFileFromWindows() throws IOException {
+    void shouldReportCrlfLineEndingsInScript() throws IOException {
         Path script = Files.writeString(home.resolve("job.sh"), "#!/bin/sh\r\ntrue\r\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
 
@@ -226,9 +226,9 @@ final class LockCommandTest {
 
     private Future<CtlRun> hold(String ttl, String first) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("job", "--ttl", ttl, "--", "sh"));
-        arguments.addAll(brood.arguments(first));
+        arguments.addAll(processTreeFixture.arguments(first));
         Future<CtlRun> run = inBackground(arguments);
-        brood.awaitStart();
+        processTreeFixture.awaitStart();
         return run;
     }
 

@@ -17,54 +17,54 @@ import org.junit.jupiter.api.io.TempDir;
 /** The guard alone: nobody else kills anything here. */
 final class LockWatchdogTest {
     private final String mark = UUID.randomUUID().toString();
-    private ProcessTreeFixture brood;
-    private LockWatchdog guard;
+    private ProcessTreeFixture processTreeFixture;
+    private LockWatchdog lockWatchdog;
     private Process command;
-    private ProcessTree family;
+    private ProcessTree processTree;
 
     @BeforeEach
     void start(@TempDir Path home) throws IOException {
         DetachedShell shell = DetachedShell.find();
-        brood = new ProcessTreeFixture(home);
-        guard = new LockWatchdog(shell, mark);
-        ProcessBuilder builder = new ProcessBuilder(guard.gate());
+        processTreeFixture = new ProcessTreeFixture(home);
+        lockWatchdog = new LockWatchdog(shell, mark);
+        ProcessBuilder builder = new ProcessBuilder(lockWatchdog.gate());
         builder.command().add(shell.sh().toString());
-        builder.command().addAll(brood.arguments("trap '' TERM"));
-        builder.environment().put(ProcessTree.MARKS, mark);
+        builder.command().addAll(processTreeFixture.arguments("trap '' TERM"));
+        builder.environment().put(ProcessTree.MARKER_VARIABLE, mark);
         command = builder.redirectError(Redirect.DISCARD).start();
-        family = new ProcessTree(shell, command.pid(), mark);
+        processTree = new ProcessTree(shell, command.pid(), mark);
     }
 
     @AfterEach
     void stop() throws Exception {
-        guard.dismiss();
-        family.kill();
-        brood.close();
+        lockWatchdog.shutdown();
+        processTree.kill();
+        processTreeFixture.close();
     }
 
     @Test
-    void shouldKillTheWholeFamilyWhenTheTimeIsOver() throws Exception {
+    void shouldKillProcessTreeAtDeadline() throws Exception {
         allow(Duration.ofMinutes(5));
-        brood.awaitStart();
+        processTreeFixture.awaitStart();
 
         allow(Duration.ZERO);
 
-        brood.awaitEnd();
-        Await.until(guard::hasStruck);
+        processTreeFixture.awaitEnd();
+        Await.until(lockWatchdog::hasFired);
     }
 
     @Test
-    void shouldNotLetACommandBeginThatItDoesNotKnow() throws Exception {
-        guard.dismiss();
+    void shouldNotStartUnmonitoredCommand() throws Exception {
+        lockWatchdog.shutdown();
 
         assertThat(command.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(brood.file("pids")).doesNotExist();
+        assertThat(processTreeFixture.file("pids")).doesNotExist();
     }
 
     @Test
-    void shouldBeReplacedWhenSomebodyKillsIt() throws Exception {
+    void shouldRestartWatchdogWhenItIsKilled() throws Exception {
         allow(Duration.ofMinutes(5));
-        brood.awaitStart();
+        processTreeFixture.awaitStart();
         ProcessHandle first = ProcessHandle.current()
                 .children()
                 .filter(child -> child.info().commandLine().orElse("").endsWith("lock-guard " + mark))
@@ -74,13 +74,13 @@ final class LockWatchdogTest {
         Await.until(() -> !first.isAlive());
 
         allow(Duration.ofMinutes(5));
-        assertThat(brood.living()).hasSize(3);
-        guard.dismiss();
+        assertThat(processTreeFixture.living()).hasSize(3);
+        lockWatchdog.shutdown();
 
-        brood.awaitEnd();
+        processTreeFixture.awaitEnd();
     }
 
     private void allow(Duration time) throws IOException {
-        guard.allow(family, System.nanoTime() + time.toNanos());
+        lockWatchdog.allowUntil(processTree, System.nanoTime() + time.toNanos());
     }
 }

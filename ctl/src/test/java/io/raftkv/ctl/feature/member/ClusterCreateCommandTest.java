@@ -19,12 +19,12 @@ final class ClusterCreateCommandTest {
         "kv.fra.example.com kv.ams.example.com kv, kv.fra kv.ams kv",
         "10.0.0.1 kv.fra [::1], node1 kv node3"
     })
-    void shouldCallEachMachineByAsMuchOfItsNameAsTellsThemApart(String names, String ids) {
+    void shouldDeriveNodeIdsFromShortestDistinctHostNames(String names, String ids) {
         assertThat(ClusterCreateCommand.ids(List.of(names.split(" ")))).containsExactly(ids.split(" "));
     }
 
     @Test
-    void shouldRefuseAMachineThatIsNamedTwice() {
+    void shouldRejectDuplicateHost() {
         assertThatThrownBy(() -> ClusterCreateCommand.ids(List.of("kv.fra", "kv.fra")))
                 .isInstanceOf(CtlException.class);
     }
@@ -41,7 +41,7 @@ final class ClusterCreateCommandTest {
         "false, --access=secured, true",
         "false, --access=closed, true"
     })
-    void shouldBeClosedWhereAPersonIsAskedOrSaysSo(
+    void shouldSecureClusterWhenInteractiveOrRequested(
             boolean terminal, String option, boolean closed, @TempDir Path home) {
         CtlRun.Setup setup = terminal ? CtlRun.with(home).terminal() : CtlRun.with(home);
         String missing = home.resolve("agent.deb").toString();

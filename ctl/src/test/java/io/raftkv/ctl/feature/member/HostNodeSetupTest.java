@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 
 final class HostNodeSetupTest {
     @Test
-    void shouldCopySecretsAndSharedVariablesButNothingOfOneNode() {
-        String copied = NodeVariables.without("""
+    void shouldCopySecretsAndSharedVariablesButNotNodeSpecificOnes() {
+        String copied = NodeVariables.removeFrom("""
                 # Secrets of the agent
                 RAFTKV_JWT_SECRET="with = and # in it"
                 RAFTKV_RAFT__NODE_ID=node1

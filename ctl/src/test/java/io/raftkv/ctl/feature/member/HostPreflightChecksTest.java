@@ -30,7 +30,7 @@ final class HostPreflightChecksTest {
     }
 
     @Test
-    void shouldSayWhichCertificateANewNodeLacks() throws Exception {
+    void shouldReportMissingOrUntrustedCertificateOnNewNode() throws Exception {
         assertThatThrownBy(() -> require("node4"))
                 .hasMessage("node4: there is no " + directory + "/node.crt, which node1 uses as tls.certificate");
 

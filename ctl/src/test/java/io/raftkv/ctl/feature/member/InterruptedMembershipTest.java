@@ -53,22 +53,22 @@ final class InterruptedMembershipTest {
         }
 
         @Override
-        public void takeConfigurationBack() {
+        public void rollBackConfiguration() {
             cluster.call(() -> configured.remove(id));
         }
 
         @Override
-        public boolean isMarked() {
+        public boolean hasJoinMarker() {
             return cluster.node(id).data.isMarked();
         }
 
         @Override
-        public void mark() {
+        public void writeJoinMarker() {
             cluster.node(id).data.mark(true);
         }
 
         @Override
-        public void unmark() {
+        public void deleteJoinMarker() {
             cluster.node(id).data.mark(false);
         }
     }
@@ -89,7 +89,7 @@ final class InterruptedMembershipTest {
                                 "9f2c",
                                 cluster,
                                 arrival -> new Setup(cluster, arrival.id(), configured))
-                        .ofChange());
+                        .changeSteps());
     }
 
     private static void requireVoter(OperationSimulation life, String id) {
@@ -100,7 +100,7 @@ final class InterruptedMembershipTest {
     }
 
     @Test
-    void shouldJoinANewMachineHoweverOftenItIsInterrupted() {
+    void shouldJoinNewHostDespiteRepeatedInterruptions() {
         Campaign.of("joins resumed", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(newcomer()), List.of());
             life.cluster.keepTolerance();
@@ -111,7 +111,7 @@ final class InterruptedMembershipTest {
     }
 
     @Test
-    void shouldLetANodeBeginAnewHoweverOftenItIsInterrupted() {
+    void shouldRebuildNodeDespiteRepeatedInterruptions() {
         Campaign.of("nodes that begin anew", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(comeback()), List.of());
             life.endAfterInterruptions();
@@ -124,7 +124,7 @@ final class InterruptedMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldWipeARemovedNodeHoweverOftenItIsInterrupted(boolean deletes) {
+    void shouldWipeRemovedNodeDespiteRepeatedInterruptions(boolean deletes) {
         Campaign.of("removals resumed", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(), List.of(departure(deletes)));
             life.endAfterInterruptions();
@@ -137,7 +137,7 @@ final class InterruptedMembershipTest {
     }
 
     @Test
-    void shouldReplaceAMachineAndNeverTolerateFewerFailures() {
+    void shouldReplaceHostWithoutReducingFaultTolerance() {
         Campaign.of("replacements", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(newcomer()), List.of(departure(false)));
             life.cluster.keepTolerance();
@@ -148,7 +148,7 @@ final class InterruptedMembershipTest {
     }
 
     @Test
-    void shouldLeaveNothingOfAJoinThatIsAborted() {
+    void shouldFullyRollBackAbortedJoin() {
         Campaign.of("joins aborted", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(newcomer()), List.of());
             if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {
@@ -163,7 +163,7 @@ final class InterruptedMembershipTest {
     }
 
     @Test
-    void shouldGiveANodeItsDataBackWhileItIsStillAMember() {
+    void shouldRestoreOldDataOnAbortWhileNodeIsStillMember() {
         Campaign.of("nodes that keep their old life", 300, 30_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, List.of(comeback()), List.of());
             if (!life.abortsAfterInterruptions(MemberRemovalStep.class)) {

@@ -44,7 +44,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldReturnWhenTheNewNodeHasTheDataAndAVote() {
+    void shouldWaitUntilNewNodeHasCaughtUpAndIsVoter() {
         CtlRun run = setup().run("join", "node4", "node4.example", "--yes");
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
@@ -53,7 +53,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldNotWaitForAVoteThatIsNotWanted() {
+    void shouldNotWaitForPromotionOfNonvoter() {
         CtlRun run = setup().run("join", "node4", "node4.example", "--nonvoter", "--yes");
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
@@ -61,7 +61,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldNotWaitWhenToldSo() {
+    void shouldReturnImmediatelyWithNoWait() {
         assertThat(setup().run("join", "node4", "node4.example", "--no-wait", "--yes")
                         .out())
                 .isEqualTo("node4 joined, Nonvoter\n");
@@ -69,7 +69,7 @@ final class JoinCommandTest {
 
     /** Whoever let a removed node in again has yet to start it, perhaps with the next line of a script. */
     @Test
-    void shouldNotWaitLongForANodeThatDoesNotRun() {
+    void shouldTimeOutWhenNewNodeIsNotRunning() {
         cluster.node(3).stop();
 
         CtlRun run = setup().run("join", "node3", "node3", "--yes", "--timeout", "1s");
@@ -81,13 +81,13 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldBeRepeatable() {
+    void shouldBeIdempotent() {
         assertThat(setup().run("join", "node3", "node3", "--yes").out())
                 .isEqualTo("node3 was already a member, Voter\n");
     }
 
     @Test
-    void shouldShowAddressStepsAndArithmeticBeforeJoining() {
+    void shouldShowAddressStepsAndQuorumChangeInDryRun() {
         CtlRun run = setup().run("join", "node4", "node4.example", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -99,7 +99,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoAddressBeforeAskingAnybody() {
+    void shouldRejectInvalidAddressWithoutSendingRequest() {
         for (String wrong : new String[] {"node4:port", "node4:", " "}) {
             CtlRun run = setup().run("join", "node4", wrong, "--yes");
 
@@ -112,7 +112,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldSayWhatTheLeaderSaysWhenItRefusesANode() {
+    void shouldRelayLeaderErrorWhenJoinIsRejected() {
         for (int number = 1; number <= 3; number++) {
             cluster.node(number).failNext(ErrorCode.CONFLICT);
         }
@@ -138,7 +138,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldNotPromoteANodeThatIsNotThere() {
+    void shouldNotPromoteUnknownNode() {
         CtlRun run = setup().run("promote", "node9", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -146,7 +146,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldNotHandLeadershipToWhoCannotLead() {
+    void shouldNotTransferLeadershipToNonvoterOrDownNode() {
         cluster.node(2).nonvoter();
         cluster.node(3).stop();
 
@@ -161,7 +161,7 @@ final class JoinCommandTest {
     }
 
     @Test
-    void shouldLeaveLeadershipWhereItIsWanted() {
+    void shouldSkipTransferWhenTargetIsAlreadyLeader() {
         CtlRun run = setup().run("leader", "transfer", "--to", "node1");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);

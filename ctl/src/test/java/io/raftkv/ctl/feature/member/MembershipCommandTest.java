@@ -51,7 +51,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldSpellTheArithmeticOutInADryRun() {
+    void shouldShowQuorumChangeInDryRun() {
         CtlRun run = setup().run("remove", "node3", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -64,7 +64,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldRemoveWhenToldSo() {
+    void shouldRemoveNodeWhenConfirmed() {
         CtlRun run = setup().run("remove", "node3", "--yes");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -72,7 +72,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldSayWhichOptionsBelongTogether() {
+    void shouldRejectInvalidOptionCombinations() {
         for (String[] wrong : List.of(
                 new String[] {"join", "node4", "node4", "--ssh", "eva@node4"},
                 new String[] {"join", "node4", "node4", "--install", "--no-wait"},
@@ -92,7 +92,7 @@ final class MembershipCommandTest {
 
     /** Nobody but the inventory knows how its machine is reached. */
     @Test
-    void shouldChangeNoMachineOfAClusterWithoutAnInventory() {
+    void shouldRequireInventoryForHostChanges() {
         assertThat(setup().run("replace", "node3", "--yes").err()).contains("no node 'node3' in the inventory");
         assertThat(setup().run("remove", "node3", "--wipe", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(setup().run("join", "node4", "node4", "--install", "--yes").err())
@@ -113,7 +113,7 @@ final class MembershipCommandTest {
 
     /** One of 1.0.0 cannot say that it is fenced, and still answers; the leader knows better. */
     @Test
-    void shouldCountWhoAnswersTheLeader() {
+    void shouldCountOnlyVotersReachableFromLeader() {
         cluster.node(2).vote().leaveUntold();
         cluster.node(2).vote().loseLeader();
 
@@ -125,7 +125,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldAskAPersonAndTakeNoForAnAnswer() {
+    void shouldPromptOnTerminalAndAbortOnNo() {
         CtlRun no = setup().terminal().input("n\n").run("remove", "node3", "--no-color");
         CtlRun yes = setup().terminal().input("y\n").run("remove", "node3", "--no-color");
 
@@ -138,7 +138,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldWantTheNameOfAProtectedContext() {
+    void shouldRequireNameOfProtectedContext() {
         CtlRun.with(home).run("context", "add", "prod", "--protect", "--endpoints", endpoints);
         CtlRun.Setup bare = CtlRun.with(home);
 
@@ -156,7 +156,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldRefuseTheAgentsOfAnotherClusterThanTheContextNames() {
+    void shouldRejectAgentsWhoseClusterIdDiffersFromContext() {
         CtlRun.with(home).run("context", "add", "prod", "--cluster-id", "another-cluster", "--endpoints", endpoints);
 
         CtlRun run = CtlRun.with(home).run("kv", "put", "k", "v");
@@ -166,7 +166,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldExitFourForANodeThatIsNotThere() {
+    void shouldExitFourForUnknownNode() {
         assertThat(setup().run("remove", "node9", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(setup().run("leader", "transfer", "--to", "node9").code()).isEqualTo(ExitCode.NOT_FOUND);
     }
@@ -180,14 +180,14 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldExitSevenWhenNobodyLeads() {
+    void shouldExitSevenWithoutLeader() {
         cluster.leader("");
 
         assertThat(setup().run("leader", "show").code()).isEqualTo(ExitCode.NO_LEADER);
     }
 
     @Test
-    void shouldMakeASnapshotOnAFollowerAndSayWhy() {
+    void shouldSnapshotOnFollowerAndExplainChoice() {
         cluster.node(2).applied(700);
 
         CtlRun run = setup().run("snapshot", "create");
@@ -198,7 +198,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldMakeASnapshotWhereMostIsAppliedWhenNobodyLeads() {
+    void shouldSnapshotMostUpToDateNodeWithoutLeader() {
         cluster.leader("");
         cluster.node(2).applied(1_100);
 
@@ -209,7 +209,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldAnswerErrorsAsJsonToPrograms() throws Exception {
+    void shouldPrintErrorsAsJsonWithJsonOutput() throws Exception {
         CtlRun run = setup().run("remove", "node9", "--yes", "-o", "json");
 
         JsonNode error = Json.mapper().readTree(run.err());
@@ -231,7 +231,7 @@ final class MembershipCommandTest {
     }
 
     @Test
-    void shouldSuggestWhatWasMeant() {
+    void shouldSuggestCorrectionForMistypedCommand() {
         CtlRun run = setup().run("statu");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

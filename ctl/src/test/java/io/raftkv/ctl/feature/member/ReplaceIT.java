@@ -33,7 +33,7 @@ final class ReplaceIT {
 
     @Test
     @Tag("smoke")
-    void shouldBringTheFounderBackThatLostItsDisk() throws Exception {
+    void shouldReplaceBootstrapNodeAfterDiskLoss() throws Exception {
         Random random = new Random(Campaign.of("founder replaced", 1, 1).firstSeed());
         program = new KillableCtl(home, random);
         program.succeed("playground", "start");

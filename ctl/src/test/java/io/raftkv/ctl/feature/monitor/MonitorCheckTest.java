@@ -55,7 +55,7 @@ final class MonitorCheckTest {
     }
 
     @Test
-    void shouldTakeTheLoginFromAFileAndWarnOfOneInTheUrl() throws IOException {
+    void shouldReadCredentialsFromFileAndWarnAboutCredentialsInUrl() throws IOException {
         Path file = Files.writeString(home.resolve("login"), "me:100%\r\n");
 
         CtlRun fromFile = check(place, "--login-file", file.toString());
@@ -67,7 +67,7 @@ final class MonitorCheckTest {
     }
 
     @Test
-    void shouldAskThePrometheusOfTheContextAndKeepItsPasswordOutOfTheFile() throws IOException {
+    void shouldUsePrometheusFromContextWithoutStoringItsPassword() throws IOException {
         Path file = Files.writeString(home.resolve("login"), "me:100%");
         String add = "context add prod --endpoints http://127.0.0.1:1 --prometheus ";
 
@@ -81,7 +81,7 @@ final class MonitorCheckTest {
     }
 
     @Test
-    void shouldGiveNoAdviceThatIsMeantForAgents() {
+    void shouldNotSuggestAgentRemediesForPrometheusErrors() {
         CtlRun refused = check(place);
 
         assertThat(refused.code()).isEqualTo(ExitCode.ACCESS_DENIED);

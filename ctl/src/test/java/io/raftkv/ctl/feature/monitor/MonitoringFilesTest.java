@@ -33,8 +33,8 @@ final class MonitoringFilesTest {
     Path directory;
 
     @Test
-    void shouldHaveAPageAndATestForEveryAlert() throws IOException {
-        List<String> alerts = MonitoringFiles.alerts();
+    void shouldHaveRunbookAndTestForEveryAlert() throws IOException {
+        List<String> alerts = MonitoringFiles.alertNames();
         String tests = "";
         for (String file : List.of(
                 "raftkv_alerts.yml",
@@ -57,7 +57,7 @@ final class MonitoringFilesTest {
     }
 
     @Test
-    void shouldNamePagesInEveryAlertThatTheProgramShows() throws IOException {
+    void shouldReferenceExistingRunbookInEveryAlert() throws IOException {
         for (String file : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml")) {
             Matcher page = Pattern.compile("runbook: \"(\\w+)\"").matcher(Files.readString(MONITORING.resolve(file)));
             while (page.find()) {
@@ -68,7 +68,7 @@ final class MonitoringFilesTest {
     }
 
     @Test
-    void shouldNameOnlyMetricsThatExist() throws IOException {
+    void shouldReferenceOnlyExistingMetrics() throws IOException {
         String known = Files.readString(PROJECT.resolve("agent/docs/metrics.md"));
         for (Map.Entry<String, String> file : MonitoringFiles.of(Context.LOCAL).entrySet()) {
             Matcher metric = METRIC.matcher(file.getValue().replaceAll("raftkv_\\w+\\.yml|name: raftkv_\\w+", ""));

@@ -139,7 +139,7 @@ final class MonitoringIT {
 
     /** In a thirtieth of the time: what has to last for a minute lasts for two seconds. */
     @Test
-    void shouldCallForHelpWhileARealFaultLasts() throws Exception {
+    void shouldFireAlertsDuringRealFault() throws Exception {
         succeed("playground", "start", "--nodes", "3");
         Path configuration = generate();
         for (String rules : List.of("raftkv_alerts.yml", "raftkv_more_alerts.yml")) {

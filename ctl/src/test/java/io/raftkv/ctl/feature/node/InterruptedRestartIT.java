@@ -133,7 +133,7 @@ final class InterruptedRestartIT {
     }
 
     @Test
-    void shouldStopAtANodeThatDoesNotComeBackAndGoOnOnceItCan() throws Exception {
+    void shouldStopAtNodeThatFailsToStartAndResumeAfterRepair() throws Exception {
         Path config = home.resolve(".local/state/raftkvctl/playgrounds/playground/node2/config.yaml");
         String good = Files.readString(config);
         String leader = status().path("leader").asText();

@@ -109,7 +109,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldDescribeANodeByWhatAgentAndHostSay() {
+    void shouldDescribeNodeFromAgentAndHostData() {
         CtlRun run = run("node", "describe", "node2");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -121,7 +121,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldDescribeWhatItCanWhenTheHostIsNotReached() throws Exception {
+    void shouldDescribeNodePartiallyWhenHostIsUnreachable() throws Exception {
         Files.writeString(home.resolve("refusal"), "ssh: connect to host host2 port 22: Connection refused\n");
 
         CtlRun run = run("node", "describe", "node2");
@@ -141,7 +141,7 @@ final class NodeCommandTest {
             WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!                              | HOST_KEY_CHANGED   | 15
             deploy@host3: Permission denied (publickey).                                  | HOST_ACCESS_DENIED | 5
             """)
-    void shouldTellProgramsWhyAHostIsNotReached(String message, String code, int exitCode) throws Exception {
+    void shouldReportSshFailureAsJson(String message, String code, int exitCode) throws Exception {
         Files.writeString(home.resolve("refusal"), message + "\n");
 
         CtlRun run = run("node", "start", "node3", "-o", "json");
@@ -189,7 +189,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldSayThatANodeDoesNotCatchUpInTime() throws Exception {
+    void shouldReportCatchUpTimeout() throws Exception {
         cluster.node(3).stop();
         Files.writeString(home.resolve("state"), "inactive\n");
 
@@ -201,7 +201,7 @@ final class NodeCommandTest {
 
     /** Its port may be closed, or its start fail again and again: to start what runs, and wait, would change nothing. */
     @Test
-    void shouldStopWhatRunsWithoutAnAnswerBeforeItStartsItAgain() throws Exception {
+    void shouldStopUnresponsiveServiceBeforeRestartingIt() throws Exception {
         cluster.node(3).stop();
         for (String state : List.of("active", "activating")) {
             Files.writeString(home.resolve("state"), state + "\n");
@@ -219,7 +219,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldSayWhatSystemdSaysWhenAServiceDoesNotStart() throws Exception {
+    void shouldRelaySystemdErrorWhenServiceFailsToStart() throws Exception {
         Files.writeString(home.resolve("state"), "failed\n");
         Files.writeString(home.resolve("error"), "Job for raftkv.service failed because of a test.\n");
 
@@ -232,7 +232,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldStopOnlyAfterAYes() throws Exception {
+    void shouldRequireConfirmationToStop() throws Exception {
         CtlRun unasked = run("node", "stop", "node3");
         assertThat(unasked.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
         assertThat(run("node", "stop", "node3", "--dry-run").out()).startsWith("PLAN  Stop node3 of prod\n");
@@ -246,7 +246,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldNotStopTheClusterWithTheNode() throws Exception {
+    void shouldRefuseStopThatWouldLoseQuorum() throws Exception {
         cluster.node(2).stop();
 
         CtlRun run = run("node", "stop", "node3", "--yes");
@@ -263,7 +263,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldNotTakeAFencedVoterForOneThatCarriesTheCluster() throws Exception {
+    void shouldNotCountFencedVoterTowardQuorum() throws Exception {
         cluster.node(3).vote().refuse();
         cluster.node(3).degrade("superseded: for the test");
 
@@ -301,7 +301,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldShowLogsFromALevelOnAndThoseOfLibrariesOnlyIfAsked() throws Exception {
+    void shouldFilterLogsByLevelAndHideLibraryLogsByDefault() throws Exception {
         Files.writeString(home.resolve("log.host1"), """
                 2026-01-01T00:00:01+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:01.000Z WARN  Upkeep slow
                 2026-01-01T00:00:02+0000 host1 raftkv-agent[7]: 2026-01-01T00:00:02.000Z INFO  Agent started
@@ -320,7 +320,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldShowTheLastLinesBeforeAnEnd() throws Exception {
+    void shouldShowLastLinesBeforeUntilTime() throws Exception {
         assertThat(run("node", "logs", "node3", "--since", "2h", "--until", "1h", "--lines", "1")
                         .out())
                 .endsWith("token=[redacted]\n")
@@ -365,7 +365,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    void shouldNameTheNodesThatThereAre() {
+    void shouldListValidChoicesForUnknownNodeOrMissingSubcommand() {
         CtlRun run = run("node", "logs", "node9");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);

@@ -47,7 +47,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldHandLeadershipOverBeforeTheNodeRefusesAnything() {
+    void shouldTransferLeadershipBeforeDraining() {
         CtlRun run = run("node", "drain", "node1");
 
         assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.OK);
@@ -61,14 +61,14 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldHandLeadershipToTheNodeThatHasRunLongest() {
+    void shouldTransferLeadershipToNodeWithLongestUptime() {
         cluster.node(2).uptimeSeconds(5);
 
         assertThat(run("node", "drain", "node1").out()).endsWith("node3 is the leader\n");
     }
 
     @Test
-    void shouldShowADrainedNodeAsSuch() throws Exception {
+    void shouldListNodeAsDrained() throws Exception {
         run("node", "drain", "node3");
 
         assertThat(run("node", "list").outLines().get(3)).matches("node3 +follower +drained .*");
@@ -88,7 +88,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldSayWhatIsLeftWhenRequestsDoNotEndInTime() {
+    void shouldReportInFlightRequestsOnDrainTimeout() {
         cluster.node(2).inFlight(3);
 
         CtlRun run = run("node", "drain", "node2", "--timeout", "1s");
@@ -115,7 +115,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldNotTakeTheLastServingNodeAwayByAccident() {
+    void shouldRefuseToDrainLastServingNode() {
         run("node", "drain", "node2");
         run("node", "drain", "node3");
 
@@ -129,7 +129,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldNotDrainWhileSomebodyElseChangesTheCluster() {
+    void shouldNotDrainWhileAnotherOperationHoldsLease() {
         cluster.lease().heldBy("alice@ops1 pid 4711", "upgrade run");
 
         assertThat(run("node", "drain", "node2").code()).isEqualTo(ExitCode.LOCKED);
@@ -140,7 +140,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldPlanARestartWithTheLeaderAtTheEndAndThoseWithoutAVoteFirst() throws Exception {
+    void shouldPlanRestartWithNonvotersFirstAndLeaderLast() throws Exception {
         cluster.node(3).nonvoter();
         use(4);
         cluster.node(3).nonvoter();
@@ -160,7 +160,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldRefuseARestartThatTheClusterCannotBear() {
+    void shouldRefuseRestartThatWouldLoseQuorum() {
         cluster.node(3).stop();
 
         CtlRun run = run("node", "restart", "node2", "--yes");
@@ -174,7 +174,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldAskForTheNameWhereARestartIsAnOutage() throws Exception {
+    void shouldRequireContextNameWhenRestartCausesOutage() throws Exception {
         use(2);
 
         assertThat(run("node", "restart", "--all", "--dry-run").out()).contains("OUTAGE: prod has too few voters");
@@ -183,7 +183,7 @@ final class NodeDrainCommandTest {
     }
 
     @Test
-    void shouldRefuseWhatItCouldNotRecogniseOrReach() throws Exception {
+    void shouldRejectInvalidOrUnmanagedRestartTargets() throws Exception {
         assertThat(run("node", "restart").code()).isEqualTo(ExitCode.USAGE);
         assertThat(run("node", "restart", "node1", "--all").code()).isEqualTo(ExitCode.USAGE);
         assertThat(run("node", "restart", "node9", "--yes").code()).isEqualTo(ExitCode.NOT_FOUND);

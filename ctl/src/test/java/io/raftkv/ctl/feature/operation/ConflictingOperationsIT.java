@@ -76,7 +76,7 @@ final class ConflictingOperationsIT {
     }
 
     @Test
-    void shouldLetExactlyOneOfTwoOperationsRunAndTellTheOtherWhoDoes() throws Exception {
+    void shouldRunOneOfTwoConcurrentOperationsAndReportHolderToOther() throws Exception {
         int rounds = Campaign.scaled(2, 50);
         long begun = System.nanoTime();
         for (int round = 0; round < rounds; round++) {
@@ -103,7 +103,7 @@ final class ConflictingOperationsIT {
 
     /** Each lease is of a cluster of its own, so that both expire at the same time. */
     @Test
-    void shouldLetTheNextOneRunWhenTheLeaseOfAKilledOrASleepingProcessHasExpired() throws Exception {
+    void shouldAllowNextOperationAfterLeaseOfKilledOrSuspendedProcessExpires() throws Exception {
         succeed("playground", "start", "--name", ALONE, "--nodes", "1");
         Running killed = killWithALeaseOf(ALONE, other);
         String before = leaderId();

@@ -52,7 +52,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void shouldBreakALeaseOnlyByTheNameOfItsHolder() {
+    void shouldRequireHolderNameToBreakLease() {
         cluster.lease().heldBy(ALICE, "upgrade run");
 
         CtlRun unasked = run("lease", "break", "--yes");
@@ -73,7 +73,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void shouldAskAPersonForTheNameOfTheHolder() {
+    void shouldPromptForHolderNameOnTerminal() {
         cluster.lease().heldBy(ALICE, "upgrade run");
         CtlRun.Setup person = CtlRun.with(home).endpoints(cluster.endpoints()).terminal();
 
@@ -87,7 +87,7 @@ final class LeaseCommandTest {
     }
 
     @Test
-    void shouldFindNothingToBreakWhenNobodyHoldsIt() {
+    void shouldSucceedWhenThereIsNoLeaseToBreak() {
         CtlRun run = run("lease", "break");
         assertThat(run.code()).isEqualTo(ExitCode.OK);
         assertThat(run.err()).contains("no operation holds the lease");

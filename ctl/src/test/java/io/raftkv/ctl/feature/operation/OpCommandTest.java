@@ -94,7 +94,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldListNothingWhereNothingWasBegun() {
+    void shouldListNothingWhenNoOperationExists() {
         CtlRun run = run("op", "list");
 
         assertThat(run.code()).isEqualTo(ExitCode.OK);
@@ -108,7 +108,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldListWhatIsUnfinishedAndWhatEnded() throws IOException {
+    void shouldListUnfinishedAndFinishedOperations() throws IOException {
         ended("aaaa", OperationOutcome.DONE);
         interrupted();
 
@@ -129,7 +129,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldSayThatAJournalIsDamagedAndListTheOthers() throws IOException {
+    void shouldWarnAboutDamagedJournalAndListOthers() throws IOException {
         interrupted();
         ended("aaaa", OperationOutcome.DONE);
         try (var files = Files.list(ops)) {
@@ -151,7 +151,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldShowHowFarAnOperationIsAndHowToGoOn() throws IOException {
+    void shouldShowProgressAndResumeHint() throws IOException {
         interrupted();
 
         CtlRun run = run("op", "show", ID);
@@ -172,14 +172,14 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldNotOfferToGoOnWithWhatHasEnded() throws IOException {
+    void shouldNotSuggestResumingFinishedOperation() throws IOException {
         ended(ID, OperationOutcome.ABORTED);
         assertThat(run("op", "show", ID).out()).contains("aborted, because").doesNotContain("op resume");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"show", "resume", "abort"})
-    void shouldSayThatThereIsNoSuchOperation(String verb) {
+    void shouldReportUnknownOperation(String verb) {
         CtlRun run = run("op", verb, "beef");
 
         assertThat(run.code()).isEqualTo(ExitCode.NOT_FOUND);
@@ -191,7 +191,7 @@ final class OpCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"resume", "abort"})
-    void shouldLeaveAnOperationToTheProcessThatIsAtIt(String verb) throws IOException {
+    void shouldRefuseOperationLockedByAnotherProcess(String verb) throws IOException {
         try (LockedOperation open = begin(ID)) {
             CtlRun run = run("op", verb, ID, "--yes");
 
@@ -203,7 +203,7 @@ final class OpCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"resume", "abort"})
-    void shouldNotTouchAKindThatItDoesNotKnow(String verb) throws IOException {
+    void shouldRefuseUnknownOperationKind(String verb) throws IOException {
         interrupted();
         byte[] before = journal();
 
@@ -217,7 +217,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldEndAnOperationAsItStandsAfterAYes() throws IOException {
+    void shouldAbandonOperationWithoutRollbackWhenConfirmed() throws IOException {
         interrupted();
         byte[] before = journal();
         assertThat(run("op", "abort", ID, "--as-it-stands").code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
@@ -239,7 +239,7 @@ final class OpCommandTest {
     }
 
     @Test
-    void shouldNotGiveUpWhatIsDone() throws IOException {
+    void shouldNotAbandonCompletedOperation() throws IOException {
         ended(ID, OperationOutcome.DONE);
 
         CtlRun run = run("op", "abort", ID, "--as-it-stands", "--yes");

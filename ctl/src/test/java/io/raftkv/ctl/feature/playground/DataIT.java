@@ -35,7 +35,7 @@ final class DataIT {
     }
 
     @Test
-    void shouldLookAtAStoppedNodeAndSaveWhatDamageLeaves() throws IOException {
+    void shouldInspectStoppedNodeAndSalvageDamagedData() throws IOException {
         succeed("playground", "start", "--nodes", "1");
         for (int i = 1; i <= 5; i++) {
             succeed("kv", "put", "key" + i, "value " + i, "--context", "playground");

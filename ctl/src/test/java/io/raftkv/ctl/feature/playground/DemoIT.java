@@ -41,7 +41,7 @@ final class DemoIT {
     }
 
     @Test
-    void shouldBringEveryFileBackAndSaySo() throws Exception {
+    void shouldRestoreEveryFileAndReportSuccess() throws Exception {
         demonstration = start();
         List<String> lines = new ArrayList<>();
         try (BufferedReader output = demonstration.inputReader()) {

@@ -38,7 +38,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldServeWhileItsLeaderIsKilledAndTakeItBack() {
+    void shouldServeWhileLeaderIsKilledAndLetItRejoin() {
         succeed("playground", "start", "--nodes", "3");
         assertThat(succeed("cluster", "nodes", "-o", "json", "--context", "playground")
                         .out())
@@ -60,7 +60,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldBeClosedFromItsFirstStartOnAndStaySoWhenANodeStartsAgain() {
+    void shouldBeSecuredFromFirstStartAndAfterNodeRestart() {
         succeed("playground", "start", "--nodes", "2", "--access", "secured");
         assertThat(succeed("whoami").out()).contains("admin");
         assertThat(succeed("tls", "show").out()).contains("both");
@@ -74,7 +74,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldAnswerOnlyToItsOwnNamesAndStillTakeAnAgentThatDoesNotKnowThatSetting() throws Exception {
+    void shouldRestrictHostNamesAndStillSupportAgentWithoutThatSetting() throws Exception {
         succeed("playground", "start", "--nodes", "1");
         Playground playground = Playground.find(home.resolve(".local/state/raftkvctl/playgrounds/playground"))
                 .orElseThrow();
@@ -88,7 +88,7 @@ final class PlaygroundIT {
         PlaygroundAgentInstallation software = new PlaygroundAgentInstallation(playground, node);
         String old = ReleasedAgent.V1_0_0.program().toString();
 
-        assertThat(software.examine(old).problems()).isEmpty();
+        assertThat(software.inspect(old).problems()).isEmpty();
         software.install(old, Duration.ZERO);
 
         assertThat(software.validate(playground.filesOf(node).config().toString()))
@@ -96,7 +96,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldRefuseToCloseAnAgentThatIsTooOld() {
+    void shouldRefuseSecuredModeWhenAgentIsTooOld() {
         CtlRun run = CtlRun.with(home)
                 .environment("RAFTKV_AGENT", ReleasedAgent.V1_0_0.program().toString())
                 .run("playground", "start", "--access", "closed");
@@ -107,7 +107,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldTellTheGapThatAClientSees() {
+    void shouldReportClientObservedDowntime() {
         succeed("playground", "start", "--nodes", "1");
 
         CtlRun traffic = succeed("playground", "traffic", "--duration", "1s");
@@ -119,7 +119,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldLeaveNothingBehindAndWorkAgainAtOnce() throws Exception {
+    void shouldCleanUpOnStopAndRestartImmediately() throws Exception {
         succeed("playground", "start", "--nodes", "1");
         succeed("playground", "stop");
 
@@ -131,7 +131,7 @@ final class PlaygroundIT {
     }
 
     @Test
-    void shouldGoOnWithItsDataAfterAStopThatKeepsIt() {
+    void shouldRestartWithDataKeptOnStop() {
         succeed("playground", "start", "--nodes", "1");
         succeed("kv", "put", "kept", "yes", "--context", "playground");
 

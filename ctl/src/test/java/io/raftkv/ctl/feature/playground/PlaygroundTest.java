@@ -44,8 +44,10 @@ final class PlaygroundTest {
     void shouldRunOneProcessPerNode() throws Exception {
         startAll();
 
-        assertThat(playground.view()).extracting(PlaygroundNodeStatus::state).containsOnly(PlaygroundNodeState.RUNNING);
-        assertThat(playground.view())
+        assertThat(playground.nodeStatuses())
+                .extracting(PlaygroundNodeStatus::state)
+                .containsOnly(PlaygroundNodeState.RUNNING);
+        assertThat(playground.nodeStatuses())
                 .extracting(PlaygroundNodeStatus::pid)
                 .doesNotContainNull()
                 .doesNotHaveDuplicates();
@@ -57,24 +59,24 @@ final class PlaygroundTest {
 
         Playground again = Playground.find(directory).orElseThrow();
 
-        assertThat(again.view()).isEqualTo(playground.view());
+        assertThat(again.nodeStatuses()).isEqualTo(playground.nodeStatuses());
     }
 
     @Test
     void shouldBeFoundByTheDataDirectoryOfANode() throws Exception {
-        Path data = Path.of(playground.view().get(1).dataDir());
+        Path data = Path.of(playground.nodeStatuses().get(1).dataDir());
 
-        Playground found = Playground.owning(data).orElseThrow();
+        Playground found = Playground.findByDataDirectory(data).orElseThrow();
         found.start(found.node("node2"));
-        assertThat(playground.view().get(1).state()).isEqualTo(PlaygroundNodeState.RUNNING);
+        assertThat(playground.nodeStatuses().get(1).state()).isEqualTo(PlaygroundNodeState.RUNNING);
         found.stop(List.of(found.node("node2")));
-        assertThat(playground.view().get(1).state()).isEqualTo(PlaygroundNodeState.DOWN);
+        assertThat(playground.nodeStatuses().get(1).state()).isEqualTo(PlaygroundNodeState.DOWN);
 
-        assertThat(Playground.owning(temporary)).isEmpty();
+        assertThat(Playground.findByDataDirectory(temporary)).isEmpty();
     }
 
     @Test
-    void shouldFindNothingWhereNothingIs() throws Exception {
+    void shouldReturnEmptyForMissingPlayground() throws Exception {
         assertThat(Playground.find(temporary.resolve("elsewhere"))).isEmpty();
     }
 
@@ -93,7 +95,7 @@ final class PlaygroundTest {
     }
 
     @Test
-    void shouldNotStartANodeThatRuns() throws Exception {
+    void shouldNotStartAlreadyRunningNode() throws Exception {
         startAll();
         long before = pid("node1");
 
@@ -126,8 +128,9 @@ final class PlaygroundTest {
     @Test
     void shouldLeaveNothingBehind() throws Exception {
         startAll();
-        List<Long> pids =
-                playground.view().stream().map(PlaygroundNodeStatus::pid).toList();
+        List<Long> pids = playground.nodeStatuses().stream()
+                .map(PlaygroundNodeStatus::pid)
+                .toList();
 
         playground.remove();
 
@@ -138,7 +141,7 @@ final class PlaygroundTest {
     }
 
     @Test
-    void shouldKeepFilesThatItDidNotMake() throws Exception {
+    void shouldKeepUnrelatedFilesOnRemoval() throws Exception {
         Files.writeString(directory.resolve("notes.txt"), "mine");
 
         playground.remove();
@@ -155,7 +158,7 @@ final class PlaygroundTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception {
+    void shouldRejectNonEmptyDirectory() throws Exception {
         Path full = Files.createDirectory(temporary.resolve("full"));
         Files.writeString(full.resolve("precious"), "data");
 
@@ -165,7 +168,7 @@ final class PlaygroundTest {
     }
 
     @Test
-    void shouldNeverSignalAProcessThatWasGivenTheSamePid() throws Exception {
+    void shouldNeverSignalProcessWithReusedPid() throws Exception {
         Process stranger = new ProcessBuilder("sleep", "600").start();
         try {
             ProcessIdentity real = ProcessIdentity.of(stranger.pid()).orElseThrow();
@@ -183,7 +186,7 @@ final class PlaygroundTest {
     }
 
     @Test
-    void shouldConfigureOneFounderAndTellEachNodeOfTheOthers() throws Exception {
+    void shouldConfigureOneBootstrapNodeAndJoinAddresses() throws Exception {
         PlaygroundNode first = playground.node("node1");
         PlaygroundNode second = playground.node("node2");
 
@@ -197,7 +200,7 @@ final class PlaygroundTest {
 
     /** It is never ready, however long anybody waits. */
     @Test
-    void shouldNotWaitForANodeThatTheClusterWentOnWithout() throws Exception {
+    void shouldNotWaitForFencedNode() throws Exception {
         startAll();
         try (FakeCluster cluster = FakeCluster.of(1)) {
             cluster.node(1).replaying(1, 2);
@@ -221,11 +224,13 @@ final class PlaygroundTest {
     }
 
     private List<PlaygroundNodeState> states() throws IOException {
-        return playground.view().stream().map(PlaygroundNodeStatus::state).toList();
+        return playground.nodeStatuses().stream()
+                .map(PlaygroundNodeStatus::state)
+                .toList();
     }
 
     private long pid(String id) throws IOException {
-        return playground.view().stream()
+        return playground.nodeStatuses().stream()
                 .filter(view -> view.id().equals(id))
                 .findFirst()
                 .orElseThrow()

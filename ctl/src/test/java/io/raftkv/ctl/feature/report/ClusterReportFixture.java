@@ -48,7 +48,7 @@ final class ClusterReportFixture {
     PartialResult<FiredAlert> alerts = PartialResult.of(List.of());
     PartialResult<TokenUsageSummary> tokens = PartialResult.of(List.of(token("ada", 40, 325)));
     PartialResult<ClusterBackupSummary> shelves = shelf(ago(5), Optional.of(daysAgo(9)), Optional.empty());
-    SecurityMode protection = SecurityMode.CLOSED;
+    SecurityMode securityMode = SecurityMode.SECURED;
     Instant certificateEnd = daysAgo(-300);
     /** A fresh 24-hour certificate, which is never due and must not hide the other certificate. */
     final CertificateExpiry shortLived = new CertificateExpiry("member.pem", ago(1), ago(-23));
@@ -94,21 +94,21 @@ final class ClusterReportFixture {
                         time.toEpochMilli(), code, detail.length == 0 ? Map.of() : Map.of(detail[0], detail[1])));
     }
 
-    void signOff(ChecklistItem chore, Instant time) {
-        signOffs.put(chore, new SignOff(time.toEpochMilli(), "ada"));
+    void signOff(ChecklistItem checklistItem, Instant time) {
+        signOffs.put(checklistItem, new SignOff(time.toEpochMilli(), "ada"));
     }
 
     MaintenanceReport review() {
         return MaintenanceReport.of(facts(), "");
     }
 
-    ChecklistResult item(ChecklistItem chore) {
-        return review().items().get(chore.ordinal());
+    ChecklistResult item(ChecklistItem checklistItem) {
+        return review().items().get(checklistItem.ordinal());
     }
 
     String html() throws IOException {
-        ReportData facts = facts();
-        return HtmlReportRenderer.of(MaintenanceReport.of(facts, ""), facts);
+        ReportData reportData = facts();
+        return HtmlReportRenderer.render(MaintenanceReport.of(reportData, ""), reportData);
     }
 
     ReportData facts() {
@@ -142,7 +142,7 @@ final class ClusterReportFixture {
                 PartialResult.of(NODES.stream()
                         .map(id -> new NodeSecuritySummary(
                                 id,
-                                protection,
+                                securityMode,
                                 List.of(shortLived, new CertificateExpiry("node.pem", daysAgo(400), certificateEnd))))
                         .toList()),
                 tokens,

@@ -29,7 +29,7 @@ final class HtmlReportRendererTest {
     }
 
     @Test
-    void shouldKeepTwoYearsSmallWithTheirPeaksAndGaps() throws IOException {
+    void shouldDownsampleTwoYearsPreservingPeaksAndGaps() throws IOException {
         cluster.age = Duration.ofDays(730);
         cluster.period = cluster.age;
         Instant hour = HistoryResolution.HOUR.startOf(daysAgo(400));
@@ -49,7 +49,7 @@ final class HtmlReportRendererTest {
     }
 
     @Test
-    void shouldLoadNothingAndKeepNamesAsText() throws IOException {
+    void shouldLoadNoExternalResourcesAndEscapeNames() throws IOException {
         cluster.tokens = PartialResult.of(List.of(ClusterReportFixture.token("<script>\"%s&", 360, 5)));
         cluster.requests.add(new AuditLogRequest(daysAgo(1), "<img src=x>", "<u>", "POST /admin/snapshot", true, 0));
         cluster.event("node1", daysAgo(3), HistoryEvent.STARTED, "version", "1");
@@ -61,7 +61,7 @@ final class HtmlReportRendererTest {
     }
 
     @Test
-    void shouldSayWhyItHasNoPlots() throws IOException {
+    void shouldExplainMissingPlots() throws IOException {
         ClusterReportFixture.NODES.forEach(node -> cluster.silent.put(node, NodeHistory.TOO_OLD));
 
         assertThat(cluster.html())
@@ -70,7 +70,7 @@ final class HtmlReportRendererTest {
     }
 
     @Test
-    void shouldLabelTimeAsTheReadersClockShowsIt() {
+    void shouldLabelTimeAxisInLocalTimeZone() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         Instant beforeSummerTime = Instant.parse("2026-03-28T22:30:00Z");
 

@@ -29,39 +29,40 @@ import org.junit.jupiter.api.Test;
 final class MaintenanceReportTest {
     private final ClusterReportFixture cluster = new ClusterReportFixture();
 
-    private ChecklistVerdict verdict(ChecklistItem chore) {
-        return cluster.item(chore).verdict();
+    private ChecklistVerdict verdict(ChecklistItem checklistItem) {
+        return cluster.item(checklistItem).verdict();
     }
 
     private List<ChecklistItem> due() {
-        return cluster.review().with(ChecklistVerdict.DUE).stream()
+        return cluster.review().itemsWith(ChecklistVerdict.DUE).stream()
                 .map(ChecklistResult::id)
                 .toList();
     }
 
     @Test
-    void shouldHaveEveryItemOfTheFourListsAndNothingDueInAWellKeptCluster() {
-        MaintenanceReport review = cluster.review();
+    void shouldListAllChecklistItemsWithNoneDueInHealthyCluster() {
+        MaintenanceReport maintenanceReport = cluster.review();
 
-        assertThat(review.items()).extracting(ChecklistResult::id).containsExactly(ChecklistItem.values());
-        assertThat(Stream.of(Cadence.values()).map(list -> review.of(list).size()))
+        assertThat(maintenanceReport.items()).extracting(ChecklistResult::id).containsExactly(ChecklistItem.values());
+        assertThat(Stream.of(Cadence.values())
+                        .map(list -> maintenanceReport.of(list).size()))
                 .containsExactly(3, 3, 5, 4);
-        assertThat(review.items()).allMatch(item -> item.figure() != null);
-        assertThat(review.items())
+        assertThat(maintenanceReport.items()).allMatch(checklistResult -> checklistResult.figure() != null);
+        assertThat(maintenanceReport.items())
                 .extracting(ChecklistResult::verdict)
                 .containsOnly(ChecklistVerdict.GOOD, ChecklistVerdict.LATER);
-        assertThat(review.exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(maintenanceReport.exitCode()).isEqualTo(ExitCode.OK);
     }
 
     @Test
-    void shouldNameOnlyPagesThatExist() {
+    void shouldReferenceOnlyExistingRunbooks() {
         assertThat(ChecklistItem.values())
-                .allMatch(chore -> Stream.of("../runbooks", "../runbooks/alerts")
-                        .anyMatch(directory -> Files.exists(Path.of(directory, chore.page() + ".md"))));
+                .allMatch(checklistItem -> Stream.of("../runbooks", "../runbooks/alerts")
+                        .anyMatch(directory -> Files.exists(Path.of(directory, checklistItem.runbook() + ".md"))));
     }
 
     @Test
-    void shouldAskNothingOfAClusterThatIsAnHourOldAndShowNoTrend() {
+    void shouldShowNoDueItemsOrTrendsForNewCluster() {
         cluster.age = Duration.ofHours(1);
         cluster.shelves = ClusterReportFixture.shelf(ago(1), Optional.empty(), Optional.empty());
 
@@ -73,12 +74,12 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldCallNothingGoodThatWasNotSeen() {
+    void shouldNotRateItemAsGoodWithoutData() {
         cluster.silent.put("node2", NodeHistory.TOO_OLD);
         cluster.shelves = PartialResult.absent("no repository was given");
         cluster.alerts = PartialResult.absent("no Prometheus");
 
-        assertThat(cluster.review().with(ChecklistVerdict.UNKNOWN))
+        assertThat(cluster.review().itemsWith(ChecklistVerdict.UNKNOWN))
                 .extracting(ChecklistResult::id)
                 .contains(
                         ChecklistItem.ALERTS,
@@ -111,7 +112,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldLetNobodySignOffWhatIsStillWrong() {
+    void shouldIgnoreSignOffForOngoingProblem() {
         cluster.alerts = PartialResult.of(List.of(new FiredAlert("FollowerLag", "warning", "node3", daysAgo(3), null)));
         cluster.shelves = ClusterReportFixture.shelf(ago(27), Optional.of(daysAgo(9)), Optional.of(daysAgo(2)));
         cluster.certificateEnd = daysAgo(-13);
@@ -119,7 +120,7 @@ final class MaintenanceReportTest {
         cluster.findings.add(
                 new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("DISK_RESERVE", "no room")));
         cluster.event("node3", ago(1), HistoryEvent.SNAPSHOT_FAILED);
-        Stream.of(ChecklistItem.values()).forEach(chore -> cluster.signOff(chore, NOW));
+        Stream.of(ChecklistItem.values()).forEach(checklistItem -> cluster.signOff(checklistItem, NOW));
 
         assertThat(due())
                 .containsExactly(
@@ -136,7 +137,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldEndAPersonsTaskWithASignOffOrWithTheCommandThatDoesIt() {
+    void shouldCompleteManualTaskBySignOffOrMatchingCommand() {
         cluster.age = Duration.ofDays(100);
         cluster.event("node1", daysAgo(99), HistoryEvent.STARTED, "version", "1.2.0");
         cluster.event("node1", daysAgo(93), HistoryEvent.FAILED);
@@ -162,7 +163,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldCompareWithTheEquallyLongTimeBefore() {
+    void shouldCompareWithPreviousPeriod() {
         cluster.spoiler = (node, time, figures) -> {
             if (time.isAfter(ago(30 * 24 + 1))) {
                 figures.putAll(Map.of(HistoryMetric.GETS, 1500L, HistoryMetric.PUT_P99_MICROS, 150_000L));
@@ -174,7 +175,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldTellAnOutageFromAChangeOfLeader() {
+    void shouldDistinguishOutageFromLeaderChange() {
         Instant hour = HistoryResolution.HOUR.startOf(ago(3));
         cluster.spoiler = (node, time, figures) -> figures.put(HistoryMetric.REFUSALS, time.equals(hour) ? 10L : 0);
         assertThat(verdict(ChecklistItem.ERRORS)).isEqualTo(ChecklistVerdict.GOOD);
@@ -200,7 +201,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldPointOutGuessingAndNewAdministrators() {
+    void shouldFlagCredentialGuessingAndNewAdministrators() {
         cluster.requests.add(new AuditLogRequest(daysAgo(40), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
         cluster.requests.add(new AuditLogRequest(daysAgo(4), "ada", "10.0.0.1", "POST /admin/snapshot", true, 0));
         cluster.requests.add(new AuditLogRequest(daysAgo(3), "eve", "10.0.0.9", "POST /admin/tokens", true, 0));
@@ -212,7 +213,7 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldLeaveOutThePrefixesThatARefusalNames() {
+    void shouldOmitKeyPrefixesFromAccessErrors() {
         String refusal = "this request needs the role monitor, but the token's role is write planted/";
         cluster.findings.add(
                 new ClusterFinding(FindingSeverity.FAILURE, "node1", new HealthProblem("REFUSED", refusal)));
@@ -222,8 +223,8 @@ final class MaintenanceReportTest {
     }
 
     @Test
-    void shouldNotNagAboutWhatWasChosen() {
-        cluster.protection = SecurityMode.OPEN;
+    void shouldNotMarkDeliberateSecurityChoicesAsDue() {
+        cluster.securityMode = SecurityMode.UNSECURED;
         cluster.tokens = PartialResult.of(List.of(
                 ClusterReportFixture.token("for-a-week", 2, 5),
                 new TokenUsageSummary("backup-main", daysAgo(500), Optional.empty(), true, false, true)));

@@ -21,7 +21,7 @@ final class ReportCommandTest {
     Path home;
 
     @Test
-    void shouldShowNoKeyValueOrSecretInAnyFormAndKeepNamesAsText() throws IOException {
+    void shouldOmitKeysValuesAndSecretsAndEscapeNamesInEveryFormat() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun.Setup setup =
                     CtlRun.with(home).endpoints(cluster.endpoints()).environment("RAFTKVCTL_TOKEN", "planted-token");
@@ -62,7 +62,7 @@ final class ReportCommandTest {
     }
 
     @Test
-    void shouldBeSilentForCronOnceWhatWasDueIsSignedOff() throws IOException {
+    void shouldPrintNothingForCronAfterDueItemsAreSignedOff() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             cluster.node(1).uptimeSeconds(Duration.ofDays(100).toSeconds());
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
@@ -86,7 +86,7 @@ final class ReportCommandTest {
     }
 
     @Test
-    void shouldNameWhatIsWrongWithAnOptionBeforeItAsksAnybody() throws IOException {
+    void shouldRejectInvalidOptionsWithoutSendingRequests() throws IOException {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 

@@ -45,13 +45,13 @@ final class FounderChoiceTest {
     }
 
     @Test
-    void shouldBeginWithTheFounderAndLetEachAskWhoServesAlready() {
+    void shouldOrderBootstrapNodeFirstAndJoinersAfterTheirJoinTargets() {
         assertThat(order(other("a", url("b")), other("b", url("c")), founder("c", url("a"))))
                 .containsExactly("c", "b", "a");
     }
 
     @Test
-    void shouldTakeANodeWithoutRaftForAFounderThatStaysAlone() {
+    void shouldTreatNodeWithRaftDisabledAsStandaloneBootstrapNode() {
         BootstrapCandidate alone = new BootstrapCandidate(joiner("a"), Optional.of(false), Optional.of(false));
 
         assertThat(order(alone)).containsExactly("a");
@@ -64,13 +64,13 @@ final class FounderChoiceTest {
     }
 
     @Test
-    void shouldRefuseWhenNobodyWouldFound() {
+    void shouldRefuseWithoutBootstrapNode() {
         assertRefused("no node is configured to bootstrap", "on a, in", other("a", url("b")), other("b", url("a")));
     }
 
     /** What it lacks it will say itself when it starts; what is known of the others still counts. */
     @Test
-    void shouldHopeForANodeWhoseConfigurationCannotBeRead() {
+    void shouldFallBackToNodeWithUnreadableConfiguration() {
         BootstrapCandidate unread = new BootstrapCandidate(
                 new NodeJoinSettings("b", url("b"), null, "its configuration"), Optional.empty(), Optional.empty());
 
@@ -79,7 +79,7 @@ final class FounderChoiceTest {
     }
 
     @Test
-    void shouldRefuseAJoinerThatFindsNobody() {
+    void shouldRejectJoinerWithoutUsableJoinAddress() {
         assertRefused(
                 "b would be unable to rejoin the cluster",
                 "raft.join_addr: [\"http://a:8080\"]",

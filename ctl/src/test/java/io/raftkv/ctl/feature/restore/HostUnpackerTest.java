@@ -37,7 +37,7 @@ final class HostUnpackerTest {
 
     /** A killed raftkvctl closes the input of the program that it started, here or behind ssh; nothing else tells it. */
     @Test
-    void shouldUnpackWithAProgramThatEndsWithThisOne() throws Exception {
+    void shouldUnpackInProcessThatExitsWithItsParent() throws Exception {
         Path data = home.resolve("data");
         Path archive = home.resolve("a.tar.gz");
         DataDirectoryFixture.create(data, 60, 60);

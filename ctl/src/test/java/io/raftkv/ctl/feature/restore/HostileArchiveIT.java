@@ -76,7 +76,7 @@ final class HostileArchiveIT {
     }
 
     @Test
-    void shouldRefuseEachForItsReasonAndWriteNothing() throws IOException {
+    void shouldRejectEachArchiveWithSpecificReasonWithoutWriting() throws IOException {
         Campaign.of("hostile archives", Harm.values().length, 1_000).forEachSeed(seed -> {
             Harm harm = Harm.values()[(int) (seed % Harm.values().length)];
             Random random = new Random(seed);
@@ -93,7 +93,7 @@ final class HostileArchiveIT {
     /** Those that seem to be large or many. What a process of its own adds to the test above is its small heap. */
     @ParameterizedTest
     @EnumSource(names = {"HUGE_FILE", "HUGE_HEADER", "MANY_MEMBERS", "MANY_ENTRIES"})
-    void shouldNeedLittleMemoryToRefuseIt(Harm harm) throws Exception {
+    void shouldRejectArchiveWithBoundedMemory(Harm harm) throws Exception {
         archives.write(harm, new Random(harm.ordinal()), hostile);
         List<String> before = everything();
 

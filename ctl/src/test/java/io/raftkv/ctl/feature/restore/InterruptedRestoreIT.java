@@ -56,7 +56,7 @@ final class InterruptedRestoreIT {
     }
 
     @Test
-    void shouldEndRightWhenItIsKilledAfterEachRecordAndResumed() throws Exception {
+    void shouldCompleteWhenKilledAfterEachRecordAndResumed() throws Exception {
         int nodes = Campaign.scaled(2, 3);
         backUp(nodes, seed());
         List<String> agents = List.copyOf(program.agents().keySet());
@@ -115,7 +115,7 @@ final class InterruptedRestoreIT {
     }
 
     @Test
-    void shouldBeAsBeforeWhenItIsKilledInEachStepAndAborted() throws Exception {
+    void shouldRollBackWhenKilledInEachStepAndAborted() throws Exception {
         backUp(Campaign.scaled(1, 3), seed());
         int aborted = 0;
         for (int kill = stride(5); ; kill += stride(5)) {

@@ -22,7 +22,7 @@ final class JoinOrderTest {
     }
 
     @Test
-    void shouldLetEachAskWhoIsThereAlready() {
+    void shouldOrderJoinersAfterTheirJoinTargets() {
         List<NodeJoinSettings> joiners = List.of(
                 joiner("c", url("b")), joiner("b", url("lost"), url("a")), joiner("a", url("lost"), url("first")));
 
@@ -30,7 +30,7 @@ final class JoinOrderTest {
     }
 
     @Test
-    void shouldRefuseWhoAsksOnlyTheLostAndSayWhatToWrite() {
+    void shouldRejectJoinerWithOnlyLostTargetsAndSuggestSetting() {
         assertThatThrownBy(() -> JoinOrder.of(url("first"), List.of(joiner("a", url("lost"))), LOST))
                 .hasMessageContaining("a would be unable to rejoin the cluster")
                 .isInstanceOfSatisfying(
@@ -46,7 +46,7 @@ final class JoinOrderTest {
     }
 
     @Test
-    void shouldTrustAddressesThatTheInventoryDoesNotKnow() {
+    void shouldTrustAddressesOutsideInventory() {
         assertThat(JoinOrder.of(url("first"), List.of(joiner("a", "http://balancer:80")), LOST))
                 .containsExactly("a");
         assertThat(JoinOrder.of(url("first"), List.of(new NodeJoinSettings("a", url("a"), null, "its file")), LOST))

@@ -33,7 +33,7 @@ final class KeyRestoreDiffTest {
     private Path directory;
 
     @Test
-    void shouldWriteExactlyWhatIsWantedAndLeaveWhatChangedMeanwhile() throws Exception {
+    void shouldRestoreOnlySelectedKeysAndSkipConcurrentlyModifiedOnes() throws Exception {
         Campaign.of("keys brought back", 6, 200).forEachSeed(this::run);
     }
 
@@ -51,7 +51,7 @@ final class KeyRestoreDiffTest {
             app/*         |
             app/none      |
             """)
-    void shouldNameWhatWasProbablyMeant(String escaped, String meant) throws Exception {
+    void shouldSuggestSimilarKeyForMissingKey(String escaped, String meant) throws Exception {
         String key = escaped.translateEscapes();
         try (FakeCluster past = FakeCluster.of(1);
                 FakeCluster present = FakeCluster.of(1);
@@ -64,7 +64,7 @@ final class KeyRestoreDiffTest {
             KeyRestoreDiff changes = KeyRestoreDiff.compare(
                     then, now, List.of("app/n", "nowhere/"), List.of("app/a", key), directory.resolve("changes"));
 
-            assertThat(changes.found(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
+            assertThat(changes.changed(KeyDiffKind.DELETED).shown()).containsExactly("app/a");
             assertThat(changes.absent())
                     .containsExactly(
                             new AbsentKey("nowhere/", null),
@@ -73,7 +73,7 @@ final class KeyRestoreDiffTest {
     }
 
     @Test
-    void shouldNeverTouchAKeyThatBelongsToASessionThenOrNow() throws Exception {
+    void shouldSkipKeysAttachedToSessionInBackupOrLiveCluster() throws Exception {
         KeyTtl bound = new KeyTtl.OfSession("58");
         try (FakeCluster past = FakeCluster.of(1);
                 FakeCluster present = FakeCluster.of(1);
@@ -90,14 +90,14 @@ final class KeyRestoreDiffTest {
 
             KeyRestoreDiff changes =
                     KeyRestoreDiff.compare(then, now, List.of("l/"), List.of("named"), directory.resolve("changes"));
-            KeyRestoreResult written = changes.write(now, kind -> true, () -> {});
+            KeyRestoreResult keyRestoreResult = changes.write(now, kind -> true, () -> {});
 
-            assertThat(written.count()).isEqualTo(1);
+            assertThat(keyRestoreResult.count()).isEqualTo(1);
             assertThat(present.value("l/plain")).isEqualTo("then");
             assertThat(present.value("l/released")).isNull();
             assertThat(List.of("l/taken", "l/was-plain", "l/is-plain", "named"))
                     .allSatisfy(key -> assertThat(present.value(key)).isEqualTo("now"));
-            assertThat(changes.ofSessions().count()).isEqualTo(5);
+            assertThat(changes.sessionKeys().count()).isEqualTo(5);
             assertThat(changes.absent()).isEmpty();
         }
     }
@@ -105,7 +105,7 @@ final class KeyRestoreDiffTest {
     /** Several keys travel in a batch, a single one as a put. */
     @ParameterizedTest
     @CsvSource({"t/, 4", "t/gone, 1"})
-    void shouldBringKeysBackWithTheTimeThatTheyHadLeft(String prefix, int count) throws Exception {
+    void shouldRestoreKeysWithRemainingTtl(String prefix, int count) throws Exception {
         try (FakeCluster past = FakeCluster.of(1);
                 FakeCluster present = FakeCluster.of(1);
                 AgentClient then = client(past);
@@ -158,9 +158,9 @@ final class KeyRestoreDiffTest {
                 meanwhile.add(key(random.nextInt(KEYS)));
             }
             meanwhile.forEach(key -> put(now, key, 9));
-            KeyRestoreResult written = changes.write(now, wanted::contains, () -> {});
+            KeyRestoreResult keyRestoreResult = changes.write(now, wanted::contains, () -> {});
 
-            assertThat(meanwhile).containsAll(written.leftAlone().shown());
+            assertThat(meanwhile).containsAll(keyRestoreResult.leftAlone().shown());
             for (int i = 0; i < KEYS; i++) {
                 int before = value(then, key(i));
                 int after = value(now, key(i));

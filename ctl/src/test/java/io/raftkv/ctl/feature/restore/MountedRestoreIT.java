@@ -76,7 +76,7 @@ final class MountedRestoreIT {
     }
 
     @Test
-    void shouldRestoreWithinTheVolumesAndTakeItBackAsWell() throws Exception {
+    void shouldRestoreAndRollBackWithinMountedVolumes() throws Exception {
         program.succeed("op", "abort", killedRestore(), "--yes");
         program.succeed("wait", "--for=healthy", "--context", "playground");
         assertThat(keys()).containsExactly("backed-up", "later");

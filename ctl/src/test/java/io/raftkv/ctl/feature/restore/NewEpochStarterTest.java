@@ -78,7 +78,7 @@ final class NewEpochStarterTest {
 
         @Override
         public NodeFiles files() {
-            return NodeFiles.HERE;
+            return NodeFiles.LOCAL;
         }
 
         @Override
@@ -127,19 +127,19 @@ final class NewEpochStarterTest {
             nodes.add(new Noted(id));
             places.add(new DataLocation(directory.resolve(id), Optional.of(aside), "9f2c"));
         }
-        Timeouts patience =
+        Timeouts timeouts =
                 new Timeouts(ENOUGH, ENOUGH, WITHOUT_PROGRESS, ENOUGH, WITHOUT_PROGRESS.dividedBy(3), false);
-        return new NewEpochStarter(new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(patience), nodes), places);
+        return new NewEpochStarter(new NodeGroup(SimulatedCluster.calm(1, 3).withPatience(timeouts), nodes), places);
     }
 
     private static void start(NewEpochStarter epoch, int node, ProgressListener listener) throws IOException {
-        new StartInNewEpochStep("start", epoch, node).act(listener);
+        new StartInNewEpochStep("start", epoch, node).execute(listener);
     }
 
     @Test
-    void shouldFoundWithOneNodeAndLetTheOthersJoin() throws IOException {
+    void shouldBootstrapOneNodeAndJoinOthers() throws IOException {
         NewEpochStarter epoch = ofThree();
-        start(epoch, NewEpochStarter.FOUNDER, ProgressListener.NONE);
+        start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
         start(epoch, 1, ProgressListener.NONE);
         assertThat(events).containsExactly("start node1", "look at node1", "start node2", "look at node2");
         assertThat(directory.resolve("node2")).isEmptyDirectory();
@@ -147,20 +147,20 @@ final class NewEpochStarterTest {
 
     /** Gone on with after a power cut: a founder that waits alone for a vote that is off never serves. */
     @Test
-    void shouldStartWhoHasAVoteAlreadyTogetherWithTheFounder() throws IOException {
+    void shouldStartExistingVotersTogetherWithBootstrapNode() throws IOException {
         NewEpochStarter epoch = ofThree();
         Files.createDirectories(directory.resolve("node2/raft"));
-        start(epoch, NewEpochStarter.FOUNDER, ProgressListener.NONE);
+        start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE);
         assertThat(events)
                 .containsExactlyInAnyOrder("start node1", "start node2", "look at node1")
                 .endsWith("look at node1");
     }
 
     @Test
-    void shouldWaitForAFounderAsLongAsItReplaysItsLog() throws IOException {
+    void shouldWaitWhileBootstrapNodeReplaysLog() throws IOException {
         List<String> notes = new ArrayList<>();
         looksUntilReady = LOOKS;
-        start(ofThree(), NewEpochStarter.FOUNDER, new ProgressListener() {
+        start(ofThree(), NewEpochStarter.BOOTSTRAP_INDEX, new ProgressListener() {
             @Override
             public void bytes(long doneBytes, long totalBytes) {}
 
@@ -173,11 +173,11 @@ final class NewEpochStarterTest {
     }
 
     @Test
-    void shouldGiveUpAFounderThatGetsNoFurther() throws IOException {
+    void shouldTimeOutWhenBootstrapNodeMakesNoProgress() throws IOException {
         looksUntilReady = Integer.MAX_VALUE;
         replays = false;
         NewEpochStarter epoch = ofThree();
-        assertThatThrownBy(() -> start(epoch, NewEpochStarter.FOUNDER, ProgressListener.NONE))
+        assertThatThrownBy(() -> start(epoch, NewEpochStarter.BOOTSTRAP_INDEX, ProgressListener.NONE))
                 .isInstanceOfSatisfying(CtlException.class, e -> {
                     assertThat(e.exitCode()).isEqualTo(ExitCode.TIMEOUT);
                     assertThat(e.remedy().orElseThrow()).contains("--timeout");

@@ -34,7 +34,7 @@ final class OtherClusterRestoreIT {
     }
 
     @Test
-    void shouldComeBackOnMachinesThatFoundedAnotherCluster() throws Exception {
+    void shouldRestoreOntoHostsThatBootstrappedAnotherCluster() throws Exception {
         program = new KillableCtl(home, new Random(1));
         program.succeed("playground", "start", "--nodes", "2");
         program.succeed("kv", "put", "lost", "1", "--context", "playground");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class QuorumLossCheckTest {
     /** One to seven voters, each of them whole, damaged or gone: 3,279 clusters. */
     @Test
-    void shouldBeALossExactlyWhenTooFewVotersAreWhole() {
+    void shouldReportQuorumLossExactlyWhenTooFewVotersAreIntact() {
         int clusters = 0;
         for (int voters = 1; voters <= 7; voters++) {
             for (int states = 0; states < Math.pow(3, voters); states++) {
@@ -61,7 +61,7 @@ final class QuorumLossCheckTest {
     }
 
     @Test
-    void shouldNotCountTheVoteOfWhoHasNone() {
+    void shouldNotCountNonvoters() {
         List<KnownMember> members = List.of(
                 new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", false));
         Survivor voter = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
@@ -72,7 +72,7 @@ final class QuorumLossCheckTest {
     }
 
     @Test
-    void shouldSayWhatToStartInstead() {
+    void shouldSuggestStartingStoppedNodesInstead() {
         List<KnownMember> members =
                 List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
         List<Survivor> survivors = List.of(
@@ -87,8 +87,8 @@ final class QuorumLossCheckTest {
     @Test
     void shouldRefuseSurvivorsOfTwoClusters() {
         Survivor one = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
-        Survivor other =
-                new Survivor("node2", "d", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
+        Survivor other = new Survivor(
+                "node2", "d", 1, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLossCheck(List.of(one, other), Set.of(), List.of())::require)
                 .hasMessageContaining("node1 belongs to cluster c, node2 belongs to cluster d");
@@ -96,25 +96,25 @@ final class QuorumLossCheckTest {
 
     /** Its agent runs and answers, and the files of it would say no more than that it was left behind. */
     @Test
-    void shouldNotCountWhatIsLeftOfAnEarlierEpoch() {
+    void shouldNotCountNodesFromEarlierEpoch() {
         List<KnownMember> members =
                 List.of(new KnownMember("node1", true), new KnownMember("node2", true), new KnownMember("node3", true));
         Survivor member =
-                new Survivor("node2", "c", 2, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
+                new Survivor("node2", "c", 2, SurvivorLogExtent.reported(9, 9), SurvivorHealth.WHOLE, 0, null, members);
         Survivor old =
-                new Survivor("node3", "c", 1, SurvivorLogExtent.told(9, 9), SurvivorHealth.WHOLE, 0, null, members);
+                new Survivor("node3", "c", 1, SurvivorLogExtent.reported(9, 9), SurvivorHealth.WHOLE, 0, null, members);
 
         assertThatCode(new QuorumLossCheck(List.of(member, old), Set.of(), members)::require)
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void shouldRefuseWhenSomebodyElseIsAhead() {
+    void shouldRefuseWhenNewerEpochExistsElsewhere() {
         Survivor fenced = new Survivor(
-                "node2", "c", 1, SurvivorLogExtent.told(1, 1), SurvivorHealth.UNUSABLE, 7, "superseded", List.of());
+                "node2", "c", 1, SurvivorLogExtent.reported(1, 1), SurvivorHealth.UNUSABLE, 7, "superseded", List.of());
         Survivor old = SurvivorSelectionTest.survivor("node1", 1, 1, SurvivorHealth.WHOLE);
-        Survivor ahead =
-                new Survivor("node1", "c", 7, SurvivorLogExtent.told(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
+        Survivor ahead = new Survivor(
+                "node1", "c", 7, SurvivorLogExtent.reported(1, 1), SurvivorHealth.WHOLE, 0, null, List.of());
 
         assertThatThrownBy(new QuorumLossCheck(List.of(old, fenced), Set.of(), List.of())::require)
                 .hasMessageContaining("node2 is outdated");
@@ -124,7 +124,7 @@ final class QuorumLossCheckTest {
     }
 
     @Test
-    void shouldNotGiveUpWhatIsThereOrNeverWas() {
+    void shouldRejectSurvivingOrUnknownNodeDeclaredLost() {
         QuorumLossCheck loss = cluster(3, 1);
 
         assertThatCode(() -> loss.requireLost(Set.of("node2"))).doesNotThrowAnyException();

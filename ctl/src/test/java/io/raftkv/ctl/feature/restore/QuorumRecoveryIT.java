@@ -63,7 +63,7 @@ final class QuorumRecoveryIT {
     }
 
     @Test
-    void shouldKeepWhatWasAcknowledgedThroughKillsAndAborts() throws Exception {
+    void shouldKeepAcknowledgedWritesAcrossKillsAndAborts() throws Exception {
         long seed = Campaign.of("quorum recovered", 1, 1).firstSeed();
         random = new Random(seed);
         program = new KillableCtl(home, random);
@@ -142,7 +142,7 @@ final class QuorumRecoveryIT {
     /** Whether the chosen member may have been started: from there on, no way leads back. */
     private boolean servesAlready(String id) throws IOException {
         return Files.readString(program.journal(id))
-                .contains("\"type\":\"intended\",\"step\":" + RecoverySteps.SERVE + ",");
+                .contains("\"type\":\"intended\",\"step\":" + RecoverySteps.START_SURVIVOR_STEP + ",");
     }
 
     private void resumeThroughKills(String id) throws Exception {

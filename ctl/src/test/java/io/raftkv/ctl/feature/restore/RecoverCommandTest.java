@@ -108,7 +108,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldAskForTheNamesOfAllThatIsGivenUp() throws Exception {
+    void shouldRequireLostNodesAndClusterIdAsConfirmation() throws Exception {
         survives(1, 4, 120, "");
         isGone(2);
         isGone(3);
@@ -130,7 +130,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldSayWhatIsLostAlsoToWhoSaidYesBefore() throws Exception {
+    void shouldShowDataLossEvenWhenPreconfirmed() throws Exception {
         survives(1, 4, 120, "");
         isGone(2);
         isGone(3);
@@ -142,7 +142,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldSayWhenItLookedIntoNoneOfSeveralRepositories() throws Exception {
+    void shouldReportBackupsAsUncheckedWhenRepositoryIsAmbiguous() throws Exception {
         survives(1, 4, 120, "");
         isGone(2);
         isGone(3);
@@ -154,7 +154,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldRefuseWhileANodeLeads() {
+    void shouldRefuseWhileLeaderExists() {
         cluster.leader("node1");
 
         CtlRun run = run("recover", "quorum", "--dry-run");
@@ -165,7 +165,7 @@ final class RecoverCommandTest {
 
     /** A leader behind a broken line of the operator's serves the others all the same. */
     @Test
-    void shouldRefuseWhileAgentsFollowALeaderThatOnlyTheyReach() throws Exception {
+    void shouldRefuseWhenLeaderIsReachableOnlyFromFollowers() throws Exception {
         cluster.leader("node1");
         isGone(1);
         for (int node = 2; node <= 3; node++) {
@@ -182,7 +182,7 @@ final class RecoverCommandTest {
 
     /** Else it would count as a majority of one, and nothing but stopping it by hand would help. */
     @Test
-    void shouldNotTakeOneThatKnowsOnlyItselfForAMajority() throws Exception {
+    void shouldNotTreatNodeWithoutKnownPeersAsMajority() throws Exception {
         hosts.start(1, "active");
         cluster.node(1).startedAgain();
         isGone(2);
@@ -195,7 +195,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldSayWhatToStartWhenAMajorityIsWhole() throws Exception {
+    void shouldSuggestStartingNodesWhenMajorityIsIntact() throws Exception {
         survives(1, 4, 120, "");
         survives(3, 4, 119, "");
         isGone(2);
@@ -209,7 +209,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldPassOverADamagedMemberAndSayWhatThatLoses() throws Exception {
+    void shouldSkipDamagedMemberAndReportResultingDataLoss() throws Exception {
         survives(1, 4, 120, "");
         survives(3, 4, 150, "");
         isGone(2);
@@ -233,7 +233,7 @@ final class RecoverCommandTest {
      * and systemd starts them again and again.
      */
     @Test
-    void shouldContinueFromTheNewestWhenTheOthersAreOldCopies() throws Exception {
+    void shouldRecoverFromNewestNodeWhenOthersHaveStaleData() throws Exception {
         hosts.start(1, "active");
         cluster.node(1).startedAgain();
         for (int old = 2; old <= 3; old++) {
@@ -257,7 +257,7 @@ final class RecoverCommandTest {
 
     /** One that replays a long log does not answer for minutes, and then serves. */
     @Test
-    void shouldNotGiveUpNodesThatAreStarting() throws Exception {
+    void shouldNotTreatStartingNodesAsLost() throws Exception {
         hosts.program("bin/systemctl", """
                 #!/bin/sh
                 echo LoadState=loaded; echo ActiveState=activating; echo SubState=start; echo MainPID=42
@@ -276,7 +276,7 @@ final class RecoverCommandTest {
 
     /** They answer, and none of them will ever elect a leader. */
     @Test
-    void shouldNotCountFencedNodesThatRunAsAMajority() throws Exception {
+    void shouldNotCountRunningFencedNodesTowardQuorum() throws Exception {
         for (int node = 1; node <= 3; node++) {
             hosts.start(node, "active");
             cluster.node(node).startedAgain();
@@ -295,7 +295,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldRefuseAMemberThatTheClusterWentOnWithout() throws Exception {
+    void shouldRejectMemberFromSupersededEpoch() throws Exception {
         survives(1, 4, 120, "\"fenced\":\"superseded by epoch 9, told by node3\",\"superseded_by\":9,");
         isGone(2);
         isGone(3);
@@ -307,7 +307,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldSendToTheBackupsWhenNobodySurvives() throws Exception {
+    void shouldSuggestRestoreWhenNoNodeSurvives() throws Exception {
         isGone(1);
         isGone(2);
         isGone(3);
@@ -319,7 +319,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void shouldWantToKnowTheHosts() {
+    void shouldRequireInventory() {
         CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("recover", "quorum", "--dry-run");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

@@ -68,27 +68,27 @@ final class ReplacedStateTest {
     }
 
     @Test
-    void shouldCountWhatTheLogThatReachesFurthestHasMore() throws IOException {
+    void shouldCountLostOperationsFromLongestLog() throws IOException {
         Map<String, Path> local = Map.of(
                 "node1", log("node1", 1, 120),
                 "node2", log("node2", 1, 130),
                 "node3", home.resolve("none"));
 
-        assertThat(of(local).orElseThrow().lostBy(backupUpTo(100)))
+        assertThat(of(local).orElseThrow().describeLoss(backupUpTo(100)))
                 .containsExactly("LOST: 60 operations in 30 entries in the log; the log of node2 ends with entry 130,"
                         + " 2023-11-14T22:13:20Z");
     }
 
     @Test
-    void shouldCountNothingAcrossEpochs() throws IOException {
-        assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().lostBy(backupUpTo(100)))
+    void shouldNotCompareIndexesAcrossEpochs() throws IOException {
+        assertThat(of(Map.of("node1", log("node1", 2, 120))).orElseThrow().describeLoss(backupUpTo(100)))
                 .singleElement()
                 .asString()
                 .startsWith("LOST: everything written in the cluster's newer epoch");
     }
 
     @Test
-    void shouldKnowNothingWithoutData() {
+    void shouldReturnEmptyWithoutData() {
         assertThat(of(Map.of("node1", home.resolve("none")))).isEmpty();
     }
 }

@@ -40,7 +40,7 @@ final class RestoreKeysIT {
     }
 
     @Test
-    void shouldBringKeysBackAndLeaveEverythingElseAlone() throws Exception {
+    void shouldRestoreOnlySelectedKeys() throws Exception {
         program = new KillableCtl(home, new Random());
         program.succeed("playground", "start", "--nodes", "1");
         program.succeed("context", "use", "playground");
@@ -99,7 +99,7 @@ final class RestoreKeysIT {
                     .contains("nothing was written");
             assertThat(writer.failures()).isZero();
         }
-        shouldFindTheTimeToGoBackTo();
+        shouldFindRestoreTimeInKeyHistory();
         shouldLeaveEveryLockWithItsHolder();
         assertThat(program.ctl("restore", "keys", "--prefix", "app/", "--to-time", "365d ago", "--yes")
                         .code())
@@ -109,7 +109,7 @@ final class RestoreKeysIT {
     }
 
     /** Whoever does not know when a key was deleted asks for its history, and pastes what that names at its end. */
-    private void shouldFindTheTimeToGoBackTo() throws Exception {
+    private void shouldFindRestoreTimeInKeyHistory() throws Exception {
         program.succeed("kv", "delete", "app/late é", "--yes");
 
         CtlRun history = program.succeed("kv", "history", "app/late é", "--values");

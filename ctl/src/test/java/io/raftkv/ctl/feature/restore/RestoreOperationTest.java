@@ -47,7 +47,7 @@ final class RestoreOperationTest {
                         new RestoreDestination("node2", "/data", null, true)),
                 0,
                 null);
-        assertThat(parameters.foundingStep()).isEqualTo(FOUNDS);
+        assertThat(parameters.bootstrapStep()).isEqualTo(FOUNDS);
         List<Step> steps = Stream.of("unpack", "stop", "put in place", "start node1", "start node2")
                 .<Step>map(NoOpStep::new)
                 .toList();
@@ -64,26 +64,26 @@ final class RestoreOperationTest {
     }
 
     @Test
-    void shouldTakeItselfBackOnlyWhileNobodyCanHaveWritten() throws IOException {
+    void shouldRollBackAutomaticallyOnlyBeforeWritesArePossible() throws IOException {
         Operation fresh = open.operation();
-        assertThat(kind.isTakenBackAfter(fresh, 3)).isTrue();
-        assertThat(kind.isTakenBackAfter(fresh, FOUNDS)).isTrue();
-        assertThat(kind.isTakenBackAfter(fresh, FOUNDS + 1)).isFalse();
-        assertThat(kind.lossOfAbort(fresh)).isEmpty();
-        assertThat(kind.hasStopped(fresh)).isFalse();
+        assertThat(kind.rollsBackOnFailure(fresh, 3)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS)).isTrue();
+        assertThat(kind.rollsBackOnFailure(fresh, FOUNDS + 1)).isFalse();
+        assertThat(kind.rollbackLosses(fresh)).isEmpty();
+        assertThat(kind.hasStoppedNodes(fresh)).isFalse();
 
         open.append(new JournalRecord.Intended(RestoreSteps.STOP, 1_600_000_000_000L));
 
-        assertThat(kind.hasStopped(open.operation())).isTrue();
-        assertThat(kind.isTakenBackAfter(open.operation(), 3)).isTrue();
+        assertThat(kind.hasStoppedNodes(open.operation())).isTrue();
+        assertThat(kind.rollsBackOnFailure(open.operation(), 3)).isTrue();
 
         open.append(new JournalRecord.Intended(FOUNDS - 1, 1_700_000_000_000L));
 
         // It may have booted since, and founded the cluster, before anybody went on with the operation.
         Operation killedThen = open.operation();
-        assertThat(kind.isTakenBackAfter(killedThen, 3)).isFalse();
-        assertThat(kind.isTakenBackAfter(killedThen, FOUNDS)).isFalse();
-        assertThat(kind.lossOfAbort(killedThen))
+        assertThat(kind.rollsBackOnFailure(killedThen, 3)).isFalse();
+        assertThat(kind.rollsBackOnFailure(killedThen, FOUNDS)).isFalse();
+        assertThat(kind.rollbackLosses(killedThen))
                 .singleElement()
                 .asString()
                 .contains("since 2023-11-14T22:13:20Z", "/data.aborted-9f2c on node1");

@@ -16,7 +16,7 @@ final class RestoreParametersTest {
             new RestorePointSummary(CLUSTER, 42, 100, 1100, "00112233445566778899aabbccddeeff", 7, 40, List.of());
 
     @Test
-    void shouldUnderstandAJournalThatKnowsOneArchiveOnly() throws Exception {
+    void shouldReadLegacyJournalWithSingleArchive() throws Exception {
         String journal = "{'archive':'/backup/a.tar.gz','key_file':null,'point':{'cluster_id':'" + CLUSTER
                 + "','term':42,'index':100,'stamp_millis':1100,'state_hash':'00112233445566778899aabbccddeeff',"
                 + "'key_count':7,'log_entries':40,'warnings':[]},'cluster':null,"
@@ -31,7 +31,7 @@ final class RestoreParametersTest {
     }
 
     @Test
-    void shouldKeepTheChainAndTheNewCluster() {
+    void shouldRoundTripChainAndNewClusterId() {
         RestoreParameters parameters = new RestoreParameters(
                 "/c",
                 List.of("/a", "/b"),
@@ -47,7 +47,7 @@ final class RestoreParametersTest {
                 Procedure.readParameters(Json.mapper().valueToTree(parameters), RestoreParameters.class);
 
         assertThat(read).isEqualTo(parameters);
-        assertThat(read.shownArchive()).isEqualTo("sftp://host/srv/c");
+        assertThat(read.displayLocation()).isEqualTo("sftp://host/srv/c");
         assertThat(read.archives()).containsExactly(Path.of("/a"), Path.of("/b"), Path.of("/c"));
         assertThat(read.newCluster()).contains(UUID.fromString(CLUSTER));
     }

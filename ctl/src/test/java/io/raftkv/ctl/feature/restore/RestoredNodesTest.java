@@ -89,7 +89,7 @@ final class RestoredNodesTest {
 
     /** With its keys; one that a package has just founded on new machines is in nobody's way. */
     @Test
-    void shouldNotReplaceAnotherClusterByHabit() throws Exception {
+    void shouldRequireClusterIdToOverwriteAnotherCluster() throws Exception {
         String archive = archiveOf(UUID.randomUUID()).toString();
         CtlRun empty = run("restore", "plan", archive);
         run("kv", "put", "a", "1");
@@ -105,7 +105,7 @@ final class RestoredNodesTest {
     }
 
     @Test
-    void shouldTakeTheContextsWordForWhichClusterItIs() throws Exception {
+    void shouldUseClusterIdFromContext() throws Exception {
         String archive = archiveOf(UUID.randomUUID()).toString();
         add.addAll(List.of("--replace", "--cluster-id", DataDirectoryFixture.CLUSTER.toString()));
         assertThat(run(add.toArray(String[]::new)).code()).isEqualTo(ExitCode.OK);
@@ -117,7 +117,7 @@ final class RestoredNodesTest {
     }
 
     @Test
-    void shouldStartTheFounderFirstAndEachOtherOnceItFindsSomebody() throws Exception {
+    void shouldStartBootstrapNodeFirstAndJoinersAfterTheirJoinTargets() throws Exception {
         Path archive = archiveOf(DataDirectoryFixture.CLUSTER);
 
         CtlRun plan = run("restore", "plan", archive.toString());
@@ -130,7 +130,7 @@ final class RestoredNodesTest {
     }
 
     @Test
-    void shouldSayWhatAConfigurationLacks() throws Exception {
+    void shouldReportMissingBootstrapOrJoinSettings() throws Exception {
         isTold(2, false, 1);
         assertRefused(ExitCode.REFUSED, "no node is configured to bootstrap", "raft.bootstrap: true");
         isTold(2, true);
@@ -151,7 +151,7 @@ final class RestoredNodesTest {
     }
 
     @Test
-    void shouldOfferToLeaveOutAHostThatIsGone() throws Exception {
+    void shouldSuggestExcludingUnreachableHost() throws Exception {
         cluster.node(3).stop();
         Files.move(home.resolve("host3"), home.resolve("gone"));
 
@@ -160,13 +160,13 @@ final class RestoredNodesTest {
 
     /** It would go on with the old data, and the restored ones would be a second cluster. */
     @Test
-    void shouldNotLeaveOutAMemberThatLives() {
+    void shouldRefuseToExcludeRunningMember() {
         assertRefused(
                 ExitCode.REFUSED, "node3 is running and has node1 as a member", "include node3", "--without", "node3");
     }
 
     @Test
-    void shouldWantToKnowTheHosts() {
+    void shouldRequireInventory() {
         CtlRun plan = CtlRun.with(home).endpoints(cluster.endpoints()).run("restore", "plan", "/none.tar.gz");
 
         assertThat(plan.code()).isEqualTo(ExitCode.USAGE);

@@ -123,7 +123,7 @@ final class RunbookArchivesTest {
     }
 
     @Test
-    void shouldSayWhatToDoWithADirectory() throws Exception {
+    void shouldSuggestTarWhenGivenDirectory() throws Exception {
         backUp(OF_A_CLUSTER);
         CtlRun run = CtlRun.with(root.resolve("home"))
                 .environment("RAFTKV_AGENT", "/none")

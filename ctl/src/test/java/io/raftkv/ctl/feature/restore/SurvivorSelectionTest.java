@@ -26,13 +26,13 @@ final class SurvivorSelectionTest {
                     .filter(each -> each.health() != SurvivorHealth.UNUSABLE)
                     .toList();
             if (usable.isEmpty()) {
-                assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.empty()))
+                assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.empty()))
                         .isInstanceOfSatisfying(
                                 CtlException.class,
                                 e -> assertThat(e.exitCode()).isEqualTo(ExitCode.DAMAGED));
                 continue;
             }
-            SurvivorSelection choice = SurvivorSelection.among(survivors, Optional.empty());
+            SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.empty());
             Survivor chosen = choice.chosen();
             assertThat(usable).contains(chosen);
             for (Survivor other : usable) {
@@ -44,7 +44,7 @@ final class SurvivorSelectionTest {
             requireWordsForWhatIsGivenUp(survivors, choice);
             List<Survivor> mirrored = new ArrayList<>(survivors);
             Collections.reverse(mirrored);
-            assertThat(SurvivorSelection.among(mirrored, Optional.empty()).chosen())
+            assertThat(SurvivorSelection.select(mirrored, Optional.empty()).chosen())
                     .as("whoever is asked first")
                     .isEqualTo(chosen);
         }
@@ -53,7 +53,7 @@ final class SurvivorSelectionTest {
 
     /** A log that grew longer in an older term holds what the newer one has replaced. */
     @Test
-    void shouldCompareABackupAsTwoLogsAreCompared() {
+    void shouldCompareBackupByTermThenIndex() {
         Survivor survivor = survivor("a", 4, 120, SurvivorHealth.WHOLE);
 
         assertThat(survivor.isBehind(1, new LogPosition(5, 100)))
@@ -70,8 +70,8 @@ final class SurvivorSelectionTest {
         assertThat(survivor.isBehind(0, new LogPosition(9, 900)))
                 .as("older epoch")
                 .isFalse();
-        Survivor running =
-                new Survivor("a", "c", 1, SurvivorLogExtent.told(120, 110), SurvivorHealth.WHOLE, 0, null, List.of());
+        Survivor running = new Survivor(
+                "a", "c", 1, SurvivorLogExtent.reported(120, 110), SurvivorHealth.WHOLE, 0, null, List.of());
         assertThat(running.isBehind(1, new LogPosition(5, 100)))
                 .as("term not known")
                 .isFalse();
@@ -95,20 +95,20 @@ final class SurvivorSelectionTest {
     }
 
     @Test
-    void shouldTakeWhomTheOperatorNamesAndSayWhatThatCosts() {
+    void shouldUseRequestedSurvivorAndReportResultingDataLoss() {
         List<Survivor> survivors = List.of(
                 survivor("node1", 2, 3, SurvivorHealth.WHOLE),
                 survivor("node2", 1, 9, SurvivorHealth.WHOLE),
                 survivor("node3", 3, 1, SurvivorHealth.UNUSABLE));
 
-        SurvivorSelection choice = SurvivorSelection.among(survivors, Optional.of("node2"));
+        SurvivorSelection choice = SurvivorSelection.select(survivors, Optional.of("node2"));
 
         assertThat(choice.chosen().node()).isEqualTo("node2");
         assertThat(choice.remarks())
                 .anyMatch(words -> words.startsWith("node1 has newer data, up to index 3 of term 2"));
-        assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.of("node3")))
+        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node3")))
                 .hasMessageContaining("node3: broken");
-        assertThatThrownBy(() -> SurvivorSelection.among(survivors, Optional.of("node4")))
+        assertThatThrownBy(() -> SurvivorSelection.select(survivors, Optional.of("node4")))
                 .hasMessageContaining("node4 is not a survivor");
     }
 

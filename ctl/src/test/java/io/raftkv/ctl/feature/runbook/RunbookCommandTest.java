@@ -27,7 +27,7 @@ final class RunbookCommandTest {
     }
 
     @Test
-    void shouldDropStarsOfEmphasisAndKeepThoseInCode() {
+    void shouldStripEmphasisAsterisksOutsideCode() {
         assertThat(show("tuning")).contains("\nConcurrent puts are grouped into batches (`wal.batch_*`).");
     }
 
@@ -44,7 +44,7 @@ final class RunbookCommandTest {
     }
 
     @Test
-    void shouldNameTheTargetOfALink() {
+    void shouldShowLinkTargets() {
         assertThat(show("lease")).contains("(quorum-loss.md)").doesNotContain("](");
     }
 

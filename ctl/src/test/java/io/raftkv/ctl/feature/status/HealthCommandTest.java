@@ -24,7 +24,7 @@ final class HealthCommandTest {
     }
 
     @Test
-    void shouldExitTenAndNameTheReason() throws Exception {
+    void shouldExitTenAndReportReason() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(2).degrade("disk is slow");
 
@@ -58,7 +58,7 @@ final class HealthCommandTest {
     }
 
     @Test
-    void shouldGiveUpWaitingForHealthInTime() throws Exception {
+    void shouldTimeOutWaitingForHealth() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             cluster.node(1).degrade("for the test");
 
@@ -89,7 +89,7 @@ final class HealthCommandTest {
     }
 
     @Test
-    void shouldNotCountANodeAsCaughtUpThatIsBehind() throws Exception {
+    void shouldNotTreatLaggingNodeAsCaughtUp() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(3).applied(800);
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
@@ -102,7 +102,7 @@ final class HealthCommandTest {
     }
 
     @Test
-    void shouldNameTheConditionsItKnows() {
+    void shouldListValidConditionsForUnknownCondition() {
         CtlRun run = CtlRun.with(home).run("wait", "--for=sunrise");
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);

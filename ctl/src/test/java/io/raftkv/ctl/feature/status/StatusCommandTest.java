@@ -41,7 +41,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldRemindOfCertificatesAndTokensThatEndSoonAndStayHealthy() throws Exception {
+    void shouldWarnAboutExpiringCertificatesAndTokensAndStayHealthy() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(1).measure(ends(59, 15));
             cluster.node(2).measure(ends(61, 13));
@@ -70,7 +70,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldFindMembersThatNobodyConfigured() throws Exception {
+    void shouldDiscoverMembersFromOneEndpoint() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             CtlRun run = CtlRun.with(home).endpoints(cluster.node(2).url()).run("status", "-o", "name");
 
@@ -97,7 +97,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldTellAHungNodeFromOneThatIsDown() throws Exception {
+    void shouldDistinguishHungNodeFromDownNode() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1);
                 ServerSocket hung = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String endpoints = cluster.endpoints() + ",http://127.0.0.1:" + hung.getLocalPort();
@@ -111,7 +111,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldShowTheWholeWayBackOfANodeThatIsOut() throws Exception {
+    void shouldSuggestReplaceForRemovedNode() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(3).degrade("removed: by an operator. To let it in again: stop it, empty its data directory");
 
@@ -142,7 +142,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldBelieveTheLeaderOfAnAgentThatDoesNotTellWhetherItVotes() throws Exception {
+    void shouldUseLeaderViewWhenAgentOmitsVotingStatus() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).vote().leaveUntold();
@@ -159,7 +159,7 @@ final class StatusCommandTest {
 
     /** Others that are behind for a moment cost tolerance; they do not make a cluster that serves lack a majority. */
     @Test
-    void shouldNotCountWhoIsFarBehind() throws Exception {
+    void shouldExcludeLaggingVotersFromFaultTolerance() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(2).applied(800);
             cluster.node(3).applied(800);
@@ -173,7 +173,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldTellThatNobodyAnswers() throws Exception {
+    void shouldReportUnreachableCluster() throws Exception {
         String nobody = "http://127.0.0.1:" + FreePorts.choose(1).get(0);
 
         CtlRun run = CtlRun.with(home).endpoints(nobody).run("status");
@@ -183,7 +183,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldSayWhenANodeIsLeftBehindInAnEarlierEpoch() throws Exception {
+    void shouldReportNodeInEarlierEpoch() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(1).epoch(2);
             cluster.node(2).epoch(2);
@@ -198,7 +198,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldGiveProgramsAVersionedDocument() throws Exception {
+    void shouldPrintVersionedJsonDocument() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun run = CtlRun.with(home).endpoints(cluster.endpoints()).run("status", "-o", "json");
 
@@ -230,7 +230,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void shouldUseColoursOnATerminalOnly() throws Exception {
+    void shouldUseColorsOnlyOnTerminal() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun.Setup setup = CtlRun.with(home).endpoints(cluster.endpoints());
 

@@ -31,7 +31,7 @@ final class TopCommandTest {
     }
 
     @Test
-    void shouldShowWhatEachNodeDidSinceTheLastLook() throws Exception {
+    void shouldShowPerNodeActivitySinceLastSample() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             String endpoints = cluster.endpoints();
             cluster.node(1).measure(figures(1, 5000), figures(1, 6000));
@@ -53,7 +53,7 @@ final class TopCommandTest {
     }
 
     @Test
-    void shouldFollowTheKeysOfWhoeverSitsThere() throws Exception {
+    void shouldRespondToKeyboardInput() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             cluster.node(3).applied(995);
             CtlRun run = CtlRun.with(home)
@@ -73,7 +73,7 @@ final class TopCommandTest {
     }
 
     @Test
-    void shouldWriteOnlyTheFiguresIntoAFile() throws Exception {
+    void shouldPrintOnlyMetricsWhenOutputIsRedirected() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun run =
                     CtlRun.with(home).endpoints(cluster.endpoints()).run("top", "--interval", "10ms", "--count", "2");

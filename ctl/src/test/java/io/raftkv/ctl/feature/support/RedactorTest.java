@@ -29,13 +29,13 @@ final class RedactorTest {
             config apply --set cache.max_size=1000            | config apply --set cache.max_size=1000
             config apply --set auth.jwt_secret=1234           | config apply --set ***
             """)
-    void shouldKeepOfACommandOnlyWhatIsKnownToBeHarmless(String given, String kept) {
-        assertThat(Redactor.arguments(List.of(given.split(" ")), NODES)).containsExactly(kept.split(" "));
+    void shouldKeepOnlyAllowlistedArguments(String given, String kept) {
+        assertThat(Redactor.redactArguments(List.of(given.split(" ")), NODES)).containsExactly(kept.split(" "));
     }
 
     /** Otherwise the word that follows would be an argument, and would stay. */
     @Test
-    void shouldTakeOnlyGroupsOfCommandsForGroups(@TempDir Path home) {
+    void shouldListOnlyRealCommandGroups(@TempDir Path home) {
         for (String group : Redactor.GROUPS) {
             assertThat(CtlRun.with(home).run(group.split(" ")).err()).contains(group + "' requires a subcommand");
         }
@@ -54,13 +54,13 @@ final class RedactorTest {
             but the token's role is write pay/                           | but the token's role is ***
             no member at https://eva:p@ss@node1/x                        | no member at https://***@node1/x
             """)
-    void shouldCutWhatALineQuotesOfRequestsAndLogins(String line, String kept) {
-        assertThat(Redactor.text(line)).isEqualTo(kept);
+    void shouldRedactRequestDataAndCredentialsInLogLines(String line, String kept) {
+        assertThat(Redactor.redactLine(line)).isEqualTo(kept);
     }
 
     @Test
     void shouldKeepOnlyPlainWordsAndNodesOfAStep() {
-        assertThat(Redactor.step("node1: unpack /backups/pay.tar.gz, and start", NODES))
+        assertThat(Redactor.redactStepName("node1: unpack /backups/pay.tar.gz, and start", NODES))
                 .isEqualTo("node1: unpack *** and start");
     }
 }

@@ -42,7 +42,7 @@ final class SupportBundleCommandTest {
     private Path out;
 
     @Test
-    void shouldNameWhatOldAgentsAndAContextWithoutMachinesCannotGive() throws Exception {
+    void shouldListPartsUnavailableFromOldAgentsOrWithoutInventory() throws Exception {
         Path archive = out.resolve("b.tar.gz");
         try (FakeCluster cluster = FakeCluster.of(2)) {
             cluster.node(1).configure("auth.jwt_secret", "***a1b2", "file", false);
@@ -104,7 +104,7 @@ final class SupportBundleCommandTest {
 
     /** Its journalctl is of a version that gives the oldest lines if it gets both a time and a number. */
     @Test
-    void shouldTakeTheNewestLinesOfALongJournal() throws Exception {
+    void shouldKeepNewestLinesOfLongJournal() throws Exception {
         FakeHosts hosts = FakeHosts.in(home.resolve("hosts"));
         hosts.start(1, "active");
         hosts.program("bin/journalctl", """
@@ -126,7 +126,7 @@ final class SupportBundleCommandTest {
     }
 
     @Test
-    void shouldRefuseABadPlaceOrTimeBeforeItAsksAnybody() throws IOException {
+    void shouldRejectInvalidPathOrTimeWithoutSendingRequests() throws IOException {
         Path taken = Files.writeString(out.resolve("taken.tar.gz"), "mine");
         try (FakeCluster cluster = FakeCluster.of(1)) {
             CtlRun.Setup ctl = CtlRun.with(home).endpoints(cluster.endpoints());
@@ -143,7 +143,7 @@ final class SupportBundleCommandTest {
     }
 
     @Test
-    void shouldNotReplaceAFileThatAppearsMeanwhile() throws IOException {
+    void shouldNotOverwriteConcurrentlyCreatedFile() throws IOException {
         Path archive = out.resolve("b.tar.gz");
         try (BundleArchive file = BundleArchive.prepare(archive, "prod", Instant.EPOCH)) {
             Files.writeString(archive, "mine");
@@ -158,21 +158,21 @@ final class SupportBundleCommandTest {
 
     /** No part gives anything before all have begun. */
     @Test
-    void shouldCollectAllPartsAtOnceAndKeepWhatTheyGaveBeforeTheyHung() {
+    void shouldCollectPartsInParallelAndKeepPartialOutputOnTimeout() {
         int count = 40;
         CountDownLatch begun = new CountDownLatch(count);
-        BundlePart hanging = BundlePart.own("agent.log", content -> {
+        BundlePart hanging = BundlePart.local("agent.log", partBuffer -> {
             try {
                 begun.countDown();
                 begun.await();
-                content.text("first line");
+                partBuffer.appendText("first line");
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
                 throw new InterruptedIOException();
             }
         });
 
-        assertThat(CollectedPart.all(Collections.nCopies(count, hanging), Duration.ofSeconds(1)))
+        assertThat(CollectedPart.collectAll(Collections.nCopies(count, hanging), Duration.ofSeconds(1)))
                 .hasSize(count)
                 .containsOnly(
                         new CollectedPart(hanging, "first line\n", false, Optional.of("not finished within 1.0s")));
@@ -180,20 +180,20 @@ final class SupportBundleCommandTest {
 
     @Test
     void shouldKeepTheNewestLinesOfAPartThatIsTooLarge() {
-        PartBuffer content = new PartBuffer();
-        content.text("oldest");
-        Collections.nCopies(PartBuffer.BYTES_MAX >> 16, "x".repeat(1 << 16)).forEach(content::text);
-        content.text("newest \u001b[2J");
+        PartBuffer partBuffer = new PartBuffer();
+        partBuffer.appendText("oldest");
+        Collections.nCopies(PartBuffer.BYTES_MAX >> 16, "x".repeat(1 << 16)).forEach(partBuffer::appendText);
+        partBuffer.appendText("newest \u001b[2J");
 
-        assertThat(content.isShortened()).isTrue();
-        assertThat(content.toString())
+        assertThat(partBuffer.isTruncated()).isTrue();
+        assertThat(partBuffer.toString())
                 .hasSizeLessThanOrEqualTo(PartBuffer.BYTES_MAX)
                 .startsWith("x")
                 .endsWith("newest \\u001B[2J\n");
     }
 
     @Test
-    void shouldGiveEachNodeAHarmlessDirectoryOfItsOwn() {
+    void shouldGiveEachNodeUniqueSanitizedDirectory() {
         Set<String> taken = new HashSet<>();
 
         assertThat(Stream.of("node1", "../up", "knoten ä", "knoten ö", "n".repeat(200))

@@ -46,7 +46,7 @@ final class SupportBundleIT {
     }
 
     @Test
-    void shouldHaveEveryPartAndNoKeyValueOrSecretWhoeverAsksAndAlsoOfANodeThatIsDown() throws Exception {
+    void shouldIncludeAllPartsButNoKeysValuesOrSecretsForAnyCallerOrNodeState() throws Exception {
         succeed("playground", "start", "--nodes", "1", "--access", "closed");
         String narrow = "--token-file=" + home.resolve("app.token");
         plant(narrow);

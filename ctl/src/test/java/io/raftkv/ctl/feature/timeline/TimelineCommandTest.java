@@ -19,7 +19,7 @@ final class TimelineCommandTest {
     }
 
     @Test
-    void shouldTellWhatItKnowsAndNameWhatIsMissing() throws Exception {
+    void shouldShowAvailableEventsAndReportMissingSources() throws Exception {
         try (FakeCluster cluster = FakeCluster.of(3)) {
             run(cluster, "kv", "delete", "<b>|", "--yes");
 

@@ -73,7 +73,7 @@ final class TimelineFixture {
     }
 
     /** In each minute from one time to the other: counts are added, states replaced. */
-    TimelineFixture count(String since, String until, String node, HistoryMetric measure, long figure) {
+    TimelineFixture count(String since, String until, String node, HistoryMetric historyMetric, long figure) {
         for (Instant time = at(since); time.isBefore(at(until)); time = time.plusSeconds(60)) {
             HistorySample before = minutes.get(node).getOrDefault(time, HistorySample.of(time, Map.of()));
             minutes.get(node)
@@ -81,8 +81,8 @@ final class TimelineFixture {
                             time,
                             HistorySample.of(
                                     time,
-                                    each -> each == measure
-                                            ? each.kind().of(before.get(each), figure)
+                                    each -> each == historyMetric
+                                            ? each.kind().merge(before.get(each), figure)
                                             : before.get(each)));
         }
         return this;
@@ -92,7 +92,7 @@ final class TimelineFixture {
         return count("00:00", "12:00", "node1", HistoryMetric.GETS, 5000)
                 .count("00:00", "12:00", "node1", HistoryMetric.PUTS, 600)
                 .count("00:00", "12:00", "node1", HistoryMetric.DELETES, 4)
-                .count("00:00", "12:00", "node1", HistoryMetric.ROLE, HistoryMetric.LEADS)
+                .count("00:00", "12:00", "node1", HistoryMetric.ROLE, HistoryMetric.ROLE_LEADER)
                 .count("00:00", "12:00", "node1", HistoryMetric.KEYS, 5000);
     }
 
@@ -150,8 +150,8 @@ final class TimelineFixture {
             minutes.get(node)
                     .forEach((time, sample) -> sums.merge(
                             HistoryResolution.HOUR.startOf(time),
-                            sample.at(HistoryResolution.HOUR.startOf(time)),
-                            HistorySample::and));
+                            sample.withTime(HistoryResolution.HOUR.startOf(time)),
+                            HistorySample::merge));
             hours.add(
                     new NodeHistory(node, List.copyOf(sums.values()), told, Optional.empty(), ahead, Optional.empty()));
             byMinute.add(new NodeHistory(
@@ -162,7 +162,7 @@ final class TimelineFixture {
     }
 
     List<String> told() {
-        return lines(Timeline.folded(sources(), STRETCH));
+        return lines(Timeline.grouped(sources(), STRETCH));
     }
 
     static List<String> lines(List<TimelineEntry> entries) {

@@ -55,7 +55,7 @@ final class CertificatesIT {
     }
 
     @Test
-    void shouldRenewCertificatesAndChangeTheAuthorityWhileClientsWrite() throws Exception {
+    void shouldRenewCertificatesAndRotateCaWhileClientsWrite() throws Exception {
         program = new KillableCtl(home, new Random());
         startWithTls();
         renew();

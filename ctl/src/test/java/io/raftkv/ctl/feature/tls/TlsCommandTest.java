@@ -83,7 +83,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldKeepTheAuthorityPrivateAndNeverReplaceIt() throws IOException {
+    void shouldKeepCaPrivateAndNeverOverwriteIt() throws IOException {
         String key = Files.readString(ca.resolve("ca.key"));
 
         assertThat(succeed("tls init").out()).contains("already has a CA");
@@ -96,7 +96,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldGiveANodeItsFilesAndShowNoKeyOnTheWay() throws IOException {
+    void shouldInstallNodeCertificateWithoutExposingPrivateKey() throws IOException {
         String theirs = TestAuthority.named("clients").pem();
         Files.writeString(Files.createDirectory(home.resolve("host1/tls")).resolve("ca.pem"), theirs);
 
@@ -119,7 +119,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldRenewWithoutAClusterAndNameWhoDoesNotUseIt() throws IOException {
+    void shouldRenewOfflineAndReportNodesNotUsingNewCertificate() throws IOException {
         succeed("tls add node1 --name kv.example.com");
         X509Certificate before = own("host1");
         succeed("tls renew --dry-run");
@@ -135,7 +135,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldShowTheCertificateOfACompanyAndLeaveItAlone() throws IOException {
+    void shouldShowButNotModifyExternallyIssuedCertificate() throws IOException {
         String theirs = TestAuthority.named("Example Corp").member(-9, -1).pem();
         Path file = Files.writeString(
                 Files.createDirectory(home.resolve("host1/tls")).resolve("node.pem"), theirs);
@@ -151,7 +151,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldWriteAFileForAClientOnceAndOnlyForItsOwner() throws IOException {
+    void shouldWriteOwnerOnlyClientCertificateWithoutOverwriting() throws IOException {
         Path file = home.resolve("billing.pem");
 
         succeed("tls add --client billing --out " + file);
@@ -174,7 +174,7 @@ final class TlsCommandTest {
         "tls renew --clients-ready, requires --new-ca",
         "tls add node1 --name https://kv.example.com, without a scheme or port"
     })
-    void shouldSayWhatIsWrongWithTheCommandLine(String line, String advice) {
+    void shouldReportInvalidArguments(String line, String advice) {
         CtlRun run = run(line);
 
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -182,7 +182,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldEquipANewcomerOnlyWhereTheMemberHasItsFilesFromThisAuthority() throws IOException {
+    void shouldIssueCertificateToNewNodeOnlyWhenMemberUsesThisCa() throws IOException {
         try (Invocation invocation = invocation()) {
             NodeEntry member = invocation.context().nodes().get(0);
             NodeEntry newcomer = invocation.context().nodes().get(1);
@@ -197,7 +197,7 @@ final class TlsCommandTest {
 
             JoiningNodeCertificate.of(invocation.certificates(), member, ours, newcomer)
                     .orElseThrow()
-                    .put(ours, "# a mark");
+                    .install(ours, "# a mark");
 
             assertThat(CertificateNames.of(own("host2")).names()).contains("node2", "member.raftkv");
             assertThat(home.resolve("host2/tls/ca.pem")).hasSameTextualContentAs(ca.resolve("ca.pem"));
@@ -208,7 +208,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldReplaceOnlyAnAuthorityThatCannotSignAndKeepWhatIsLeftOfItsKey() throws IOException {
+    void shouldReplaceCaOnlyWhenItCannotSignAndKeepOldKeyFile() throws IOException {
         succeed("tls add node1");
         X509Certificate old = authorities().get(0);
         assertThat(run("tls init --replace --yes").err()).contains("is not lost", "tls renew --new-ca");
@@ -228,7 +228,7 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldLearnTheOldAuthorityFromTheNodesWhenItsDirectoryIsLost() throws IOException {
+    void shouldRecoverOldCaFromNodesWhenCaDirectoryIsLost() throws IOException {
         succeed("tls add node1");
         X509Certificate old = authorities().get(0);
         Files.move(ca, home.resolve("lost"));
@@ -241,14 +241,14 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldShowTheWayToEarlierAuthoritiesThatHaveNotExpired() throws IOException {
+    void shouldChainToUnexpiredPreviousCas() throws IOException {
         IssuedCertificate expired = TestAuthority.days(-9, -1).authority("CA of prod");
         IssuedCertificate first = authority().own();
-        X509Certificate useless = TestAuthority.days(-9, -1).crossSigned(expired, first.certificate());
-        CertificateAuthority.publish(ca.resolve("cross.pem"), List.of(useless));
+        X509Certificate useless = TestAuthority.days(-9, -1).crossSign(expired, first.certificate());
+        CertificateAuthority.writePublic(ca.resolve("cross.pem"), List.of(useless));
         for (int change = 0; change < 2; change++) {
             beginChange();
-            new CaRotation(ca).end();
+            new CaRotation(ca).finish();
         }
 
         succeed("tls add node1");
@@ -261,15 +261,15 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldKeepBothKeysWhenAChangeIsCutShortAndTakenBack() throws IOException {
+    void shouldKeepBothKeysWhenRotationIsInterruptedAndRolledBack() throws IOException {
         IssuedCertificate old = authority().own();
         beginChange();
         IssuedCertificate next = authority().own();
         Files.move(ca.resolve("ca.key"), ca.resolve("ca.key.next"));
-        CertificateAuthority.write(ca.resolve("ca.key"), PemFiles.text(old.key()));
+        CertificateAuthority.writePrivate(ca.resolve("ca.key"), PemFiles.text(old.key()));
         assertThat(authority().own()).isEqualTo(next);
 
-        new CaRotation(ca).takeBack();
+        new CaRotation(ca).rollBack();
 
         assertThat(authority().own()).isEqualTo(old);
         assertThat(authorities()).containsExactly(old.certificate());
@@ -279,11 +279,12 @@ final class TlsCommandTest {
     }
 
     @Test
-    void shouldRenewOnTheWayOnlyWhatIsInItsLastThirdAndNeverFailForIt() throws IOException {
+    void shouldAutoRenewOnlyInLastThirdOfValidityAndTolerateFailure() throws IOException {
         succeed("tls add node1");
         succeed("tls add node2");
         X509Certificate young = own("host2");
-        IssuedCertificate old = TestAuthority.days(-70, 30).node(authority().own(), "node1", List.of("kv.example.com"));
+        IssuedCertificate old =
+                TestAuthority.days(-70, 30).issueNode(authority().own(), "node1", List.of("kv.example.com"));
         Files.writeString(home.resolve("host1/tls/node.pem"), old.pem());
         try (Invocation invocation = invocation()) {
             DueCertificateRenewal due = DueCertificateRenewal.of(
@@ -299,7 +300,7 @@ final class TlsCommandTest {
 
             due.renew();
 
-            assertThat(invocation.context().nodes()).allMatch(invocation.certificates()::has);
+            assertThat(invocation.context().nodes()).allMatch(invocation.certificates()::hasValidCertificate);
         }
         assertThat(CertificateNames.of(own("host1")).names()).contains("kv.example.com");
         assertThat(own("host2")).isEqualTo(young);
@@ -308,8 +309,8 @@ final class TlsCommandTest {
     private void beginChange() throws IOException {
         CertificateAuthority old = authority();
         List<X509Certificate> former = List.of(old.own().certificate());
-        IssuedCertificate next = CertificateAuthority.successor("prod", former);
-        new CaRotation(ca).begin(next, former, Optional.of(old.crossSigned(next.certificate())));
+        IssuedCertificate next = CertificateAuthority.createSuccessor("prod", former);
+        new CaRotation(ca).begin(next, former, Optional.of(old.crossSign(next.certificate())));
     }
 
     private List<X509Certificate> authorities() throws IOException {

@@ -64,7 +64,7 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    void shouldUpgradeAndGoBackWithoutAnErrorAtTheClient() throws Exception {
+    void shouldUpgradeAndRollBackWithoutClientErrors() throws Exception {
         Map<String, String> agents = program.agents();
         try (ContinuousWriter writer = ContinuousWriter.start(List.copyOf(agents.values()));
                 VerifiedClients clients =
@@ -93,7 +93,7 @@ final class RollingUpgradeIT {
 
     /** Whether it was upgraded, is being upgraded, or waits for its turn. Programs watch and lock as soon as they can. */
     @Test
-    void shouldGoOnOnceANodeIsBackThatDiedMeanwhile() throws Exception {
+    void shouldResumeUpgradeAfterCrashedNodeRecovers() throws Exception {
         Map<String, String> agents = program.agents();
         String victim = List.copyOf(agents.keySet()).get(random.nextInt(agents.size()));
         // Not before the first step: an upgrade that has changed nothing ends, and cannot be resumed.
@@ -140,7 +140,7 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    void shouldGiveANodeItsProgramBackThatDoesNotDoWellWithTheNewOne() throws Exception {
+    void shouldRollBackNodeThatIsUnhealthyWithNewBinary() throws Exception {
         CtlRun plan = program.succeed(
                 "upgrade", "plan", "--package", KillableCtl.AGENT.toString(), "--context", "playground", "node2");
         assertThat(plan.out()).contains("rollback becomes impossible once a client uses a TTL or a session");

@@ -22,21 +22,21 @@ final class UpgradePreflightTest {
     private final Map<String, String> unreadable = new TreeMap<>();
 
     @Test
-    void shouldKeepTheWayBackOpenUntilTheFirstUse() {
-        UpgradePreflight.compare("node1", UNUSED, EARLIER, unreadable);
-        UpgradePreflight.compare("node1", UNUSED, LATER, unreadable);
-        UpgradePreflight.compare("node1", UNUSED.writing(TIMED), LATER, unreadable);
+    void shouldAllowDowngradeUntilNewFormatIsUsed() {
+        UpgradePreflight.compareFormats("node1", UNUSED, EARLIER, unreadable);
+        UpgradePreflight.compareFormats("node1", UNUSED, LATER, unreadable);
+        UpgradePreflight.compareFormats("node1", UNUSED.withFormats(TIMED), LATER, unreadable);
 
         assertThat(unreadable).isEmpty();
     }
 
     /** Tokens are in the way too, but revoking them would not help. */
     @Test
-    void shouldSayWhatClosedTheWayBackAndWhatIsLeft() {
-        VersionResponse used = UNUSED.writing(TIMED).writing(Map.of("access", 2));
+    void shouldExplainWhatPreventsDowngradeAndSuggestAlternatives() {
+        VersionResponse used = UNUSED.withFormats(TIMED).withFormats(Map.of("access", 2));
 
         assertThatExceptionOfType(CtlException.class)
-                .isThrownBy(() -> UpgradePreflight.compare("node1", used, EARLIER, unreadable))
+                .isThrownBy(() -> UpgradePreflight.compareFormats("node1", used, EARLIER, unreadable))
                 .withMessageContaining("a TTL or a session has been used")
                 .satisfies(refusal -> {
                     assertThat(refusal.exitCode()).isEqualTo(ExitCode.REFUSED);

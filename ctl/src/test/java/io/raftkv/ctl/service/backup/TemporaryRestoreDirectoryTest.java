@@ -16,15 +16,15 @@ class TemporaryRestoreDirectoryTest {
     private Path parent;
 
     @Test
-    void shouldClearAwayWhatADeadDrillLeftAndNothingElse() throws Exception {
+    void shouldDeleteOnlyAbandonedDrillDirectories() throws Exception {
         Path dead = Files.createDirectories(parent.resolve("raftkv-drill-0badcafe/data"));
         Files.writeString(dead.resolve("something"), "restored");
         Files.createFile(parent.resolve("raftkv-drill-0badcafe.lock"));
         Path foreign = Files.createDirectory(parent.resolve("raftkv-drill-notes"));
         List<Path> cleared = new ArrayList<>();
 
-        try (TemporaryRestoreDirectory living = TemporaryRestoreDirectory.claim(parent, cleared::add);
-                TemporaryRestoreDirectory second = TemporaryRestoreDirectory.claim(parent, cleared::add)) {
+        try (TemporaryRestoreDirectory living = TemporaryRestoreDirectory.create(parent, cleared::add);
+                TemporaryRestoreDirectory second = TemporaryRestoreDirectory.create(parent, cleared::add)) {
             assertThat(cleared).containsExactly(dead.getParent());
             assertThat(living.path()).isDirectory().isNotEqualTo(second.path());
             assertThat(Files.getPosixFilePermissions(living.path())).hasSize(3);
@@ -36,8 +36,8 @@ class TemporaryRestoreDirectoryTest {
     }
 
     @Test
-    void shouldRefuseWhereThereIsTooLittleRoom() {
-        assertThatThrownBy(() -> TemporaryRestoreDirectory.requireRoom(parent, Long.MAX_VALUE / 2))
+    void shouldRefuseWhenDiskSpaceIsInsufficient() {
+        assertThatThrownBy(() -> TemporaryRestoreDirectory.requireDiskSpace(parent, Long.MAX_VALUE / 2))
                 .isInstanceOf(InsufficientSpaceException.class);
     }
 }

@@ -60,7 +60,7 @@ final class ConfigEditTest {
     }
 
     @Test
-    void shouldTakeAKeyOut() {
+    void shouldRemoveKey() {
         assertThat(apply(FILE, set("cache.ttl", null))).isEqualTo(FILE.replace("  ttl: 0\n", ""));
         assertThat(apply(FILE, set("log.level", null))).isEqualTo(FILE);
     }
@@ -79,7 +79,7 @@ final class ConfigEditTest {
     }
 
     @Test
-    void shouldChangeTextWithOtherLineEndsAndLayouts() {
+    void shouldPreserveLineEndingsAndLayout() {
         String windows = FILE.replace("\n", "\r\n");
         assertThat(apply(windows, set("cache.max_size", "5")))
                 .isEqualTo(windows.replace("max_size: 10000 ", "max_size: 5 "));
@@ -88,7 +88,7 @@ final class ConfigEditTest {
     }
 
     @Test
-    void shouldKeepWhatFollowsAListOfSeveralLines() {
+    void shouldPreserveTextAfterMultilineList() {
         String list = "raft:\n  join_addr:\n    - a:8080\n    - b:8080\n";
         String rest = "# the cache\ncache:\n  ttl: 0\n";
 
@@ -98,7 +98,7 @@ final class ConfigEditTest {
     }
 
     @Test
-    void shouldAddToAndTakeFromASectionInBraces() {
+    void shouldAddAndRemoveKeysInFlowMapping() {
         String text = "cache: {max_size: 7, ttl: '0'}  # small\n";
 
         assertThat(apply(text, set("cache.max_size", null))).isEqualTo("cache:\n  ttl: '0'  # small\n");
@@ -107,7 +107,7 @@ final class ConfigEditTest {
     }
 
     @Test
-    void shouldRefuseWhatAnAgentWouldNotStartWith() {
+    void shouldRejectInvalidKeyOrValue() {
         assertThatThrownBy(() -> apply(FILE, set("cache.max_size", "many")))
                 .isInstanceOf(CtlException.class)
                 .hasMessageContaining("cache.max_size");

@@ -68,7 +68,7 @@ final class AlertHistoryTest {
     }
 
     @Test
-    void shouldTellTheEpisodesOfThisClusterOnly() {
+    void shouldReportAlertEpisodesOfThisClusterOnly() {
         assertThat(episodes("a1:8080", 100))
                 .containsExactly(
                         new FiredAlert("ServiceDown", "critical", "node1", second(15), second(45)),
@@ -76,7 +76,7 @@ final class AlertHistoryTest {
     }
 
     @Test
-    void shouldAskForNoMorePointsThanPrometheusGives() {
+    void shouldStayWithinPrometheusPointLimit() {
         long year = Duration.ofDays(365).toSeconds();
         episodes("a1:8080", year);
 
@@ -94,7 +94,7 @@ final class AlertHistoryTest {
     }
 
     @Test
-    void shouldNotCallItCalmIfNobodyWatches() {
+    void shouldFailWhenPrometheusDoesNotScrapeCluster() {
         assertThatThrownBy(() -> episodes("c1:8080", 100))
                 .hasMessageContaining("does not scrape any node of this cluster");
     }

@@ -62,7 +62,7 @@ class CapacityForecastTest {
     }
 
     @Test
-    void shouldNotTakeTeethOrOneLargeFileForGrowth() {
+    void shouldNotTreatSawtoothOrOneLargeFileAsGrowth() {
         SplittableRandom random = new SplittableRandom(SEED);
         long filling = IntStream.range(0, 100)
                 .mapToObj(i -> {
@@ -77,7 +77,7 @@ class CapacityForecastTest {
     }
 
     @Test
-    void shouldNeedEightDays() {
+    void shouldRequireEightDaysOfHistory() {
         assertThat(CapacityForecast.ofMemory(List.of())).isEqualTo(new TooFewDays(0));
         assertThat(CapacityForecast.ofDisk(disk(7, hour -> hour * MIB), RESERVE))
                 .isEqualTo(new TooFewDays(7));
@@ -87,14 +87,14 @@ class CapacityForecastTest {
     }
 
     @Test
-    void shouldCountRoomThatWasMadeInTheLastHour() {
+    void shouldAccountForDiskSpaceFreedInLastHour() {
         Instant now = START.plus(Duration.ofDays(20));
         Full before = (Full) CapacityForecast.ofDisk(disk(20, hour -> 4 * GIB + hour * 8 * MIB), RESERVE);
         Full after =
                 (Full) CapacityForecast.ofDisk(disk(20, hour -> hour < 479 ? 4 * GIB + hour * 8 * MIB : GIB), RESERVE);
 
         assertThat(before.isSoon(now)).isTrue();
-        assertThat(before.inWords(ZoneOffset.UTC))
+        assertThat(before.describe(ZoneOffset.UTC))
                 .isEqualTo("will be full around 2026-02-03 (between 2026-01-31 and 2026-02-06) at 192MiB per day");
         assertThat(after.isSoon(now)).isFalse();
     }
@@ -188,7 +188,7 @@ class CapacityForecastTest {
             List<HistorySample> hours = hoursUp()
                     .mapToObj(hour -> {
                         long size = limit + RESERVE - (hour < enlarged ? (long) (5 * perDay) : 0);
-                        return HistorySample.of(time(hour), measure -> switch (measure) {
+                        return HistorySample.of(time(hour), historyMetric -> switch (historyMetric) {
                             case DISK_BYTES -> size;
                             case FREE_BYTES -> size - used.applyAsLong(hour);
                             case LOG_BYTES -> log.applyAsLong(hour);
@@ -207,7 +207,7 @@ class CapacityForecastTest {
             IntToLongFunction live = hour -> (long) (data[hour] + 10 * perDay * Math.min(1, hour % restart / 4.0));
             long limit = IntStream.rangeClosed(asked, end).mapToLong(live).max().orElseThrow();
             List<HistorySample> hours = hoursUp()
-                    .mapToObj(hour -> HistorySample.of(time(hour), measure -> switch (measure) {
+                    .mapToObj(hour -> HistorySample.of(time(hour), historyMetric -> switch (historyMetric) {
                         case HEAP_MAX_BYTES -> limit;
                         case HEAP_BYTES -> live.applyAsLong(hour) + (long) (garbage * (hour % collection) / collection);
                         default -> 0;

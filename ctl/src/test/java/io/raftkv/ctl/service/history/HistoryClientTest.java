@@ -45,7 +45,7 @@ final class HistoryClientTest {
     }
 
     @Test
-    void shouldAskANodeByItsOwnClock(@TempDir Path home) throws IOException {
+    void shouldAdjustQueryForNodeClockSkew(@TempDir Path home) throws IOException {
         Instant now = Instant.now();
         HistoryEvent recent = HistoryEvent.of(now.minusSeconds(300).plus(AHEAD), HistoryEvent.FILES_GONE);
         HttpServer server = agent(recent);
@@ -72,7 +72,7 @@ final class HistoryClientTest {
                     .history(
                             new ClusterStatus("test", null, null, null, null, null, 1, 0, List.of(node), List.of()),
                             false)
-                    .of(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
+                    .fetch(node, new NodeHistoryQuery(HistoryResolution.MINUTE, now.minusSeconds(600), now));
 
             assertThat(past.events()).containsExactly(recent);
             assertThat(past.clockAhead()).isCloseTo(AHEAD, Duration.ofSeconds(10));

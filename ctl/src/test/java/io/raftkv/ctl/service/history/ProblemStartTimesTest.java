@@ -33,7 +33,7 @@ class ProblemStartTimesTest {
     private final List<NodeHistory> pasts = new ArrayList<>();
 
     @Test
-    void shouldLetASilenceLastThroughChangesOfTheLeader() {
+    void shouldKeepOutageStartAcrossLeaderChanges() {
         told("node1", event("01:00:00", MEMBER_SILENT), event("01:10:00", MEMBER_BACK));
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
 
@@ -46,7 +46,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldEndASilenceWithALeaderThatHeardTheMember() {
+    void shouldEndOutageWhenNewLeaderReachesMember() {
         told("node1", event("02:14:03", MEMBER_SILENT));
         told("node2", event("03:00:00", LEADER_WON));
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
@@ -57,7 +57,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldBelieveTheFilesOfANodeThatWasDownBeforeAnybodyLed() {
+    void shouldUseNodeHistoryWhenOutagePrecedesFirstLeader() {
         told("node2", event("05:00:00", LEADER_WON), event("05:00:02", MEMBER_SILENT));
         measured("node3", HistoryMetric.ROLE, "02:14:00", "02:14:00", 1, 0);
         assertThat(since("SERVICE_DOWN", "node3")).contains(at("02:14:00"));
@@ -68,7 +68,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldNotDateANodeThatOnlyThisMachineCannotReach() {
+    void shouldReportNoStartTimeForNodeUnreachableOnlyFromClient() {
         measured("node3", HistoryMetric.ROLE, "08:00:00", "08:00:00", 1, 0);
 
         assertThat(since("NODE_DOWN", "node3")).isEmpty();
@@ -76,7 +76,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldCorrectTheClockOfTheNodeThatTells() {
+    void shouldCorrectForClockSkewOfReportingNode() {
         List<HistoryEvent> events = List.of(event("02:24:00", MEMBER_SILENT));
         pasts.add(new NodeHistory(
                 "node1", List.of(), events, Optional.empty(), Duration.ofMinutes(10), Optional.empty()));
@@ -85,9 +85,9 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldKnowSinceWhenNobodyLeadsWhetherTheLeaderDiedOrGaveUp() {
+    void shouldFindStartOfLeaderlessPeriodAfterCrashOrStepDown() {
         told("node1", event("01:00:00", LEADER_WON), event("01:30:00", LEADER_LOST));
-        measured("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.FOLLOWS, 0);
+        measured("node1", HistoryMetric.ROLE, "02:14:00", "08:00:00", HistoryMetric.ROLE_FOLLOWER, 0);
         assertThat(since("NO_LEADER", null)).contains(at("02:14:00"));
 
         told("node2", event("01:30:01", LEADER_WON), event("02:14:40", LEADER_LOST));
@@ -96,7 +96,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldNotLetARestartRenewALackOfRoom() {
+    void shouldKeepLowDiskStartTimeAcrossRestart() {
         told("node1", event("01:00:00", ROOM_LOW), event("01:30:00", ROOM_BACK), event("02:14:09", ROOM_LOW));
         told("node1", event("03:00:00", STARTED), event("03:00:01", ROOM_LOW));
 
@@ -104,7 +104,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldTakeTheLagOfAMemberFromItsLeader() {
+    void shouldReadMemberLagFromLeaderHistory() {
         measured("node3", HistoryMetric.LAG, "08:00:00", "08:00:00", 0, 0);
         assertThat(since("LAG", "node3")).isEmpty();
 
@@ -114,7 +114,7 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldForgetWhatAnEarlierProcessSufferedFrom() {
+    void shouldIgnoreDegradationBeforeLastRestart() {
         told("node1", event("01:00:00", FENCED), event("02:00:00", STARTED));
         assertThat(since("NODE_DEGRADED", "node1")).isEmpty();
 
@@ -124,13 +124,13 @@ class ProblemStartTimesTest {
     }
 
     @Test
-    void shouldNameTheDayAsTheOperatorHasIt() {
+    void shouldFormatDayInLocalTimeZone() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
 
         assertThat(Stream.of(6, 10, 33)
-                        .map(hours -> ProblemStartTimes.inWords(NOW.minusSeconds(3600L * hours), NOW, berlin)))
+                        .map(hours -> ProblemStartTimes.format(NOW.minusSeconds(3600L * hours), NOW, berlin)))
                 .containsExactly("04:00 today", "23:00 yesterday", "00:00 yesterday");
-        assertThat(ProblemStartTimes.inWords(NOW.minus(Duration.ofDays(2)), NOW, berlin))
+        assertThat(ProblemStartTimes.format(NOW.minus(Duration.ofDays(2)), NOW, berlin))
                 .isEqualTo("2026-03-27 09:00");
     }
 
@@ -147,9 +147,9 @@ class ProblemStartTimesTest {
         pasts.add(NodeHistory.of(id, List.of(), List.of(events)));
     }
 
-    private void measured(String id, HistoryMetric measure, String change, String end, long before, long after) {
+    private void measured(String id, HistoryMetric historyMetric, String change, String end, long before, long after) {
         List<HistorySample> minutes = Stream.iterate(at("00:00:00"), at(end)::isAfter, time -> time.plusSeconds(60))
-                .map(time -> HistorySample.of(time, Map.of(measure, time.isBefore(at(change)) ? before : after)))
+                .map(time -> HistorySample.of(time, Map.of(historyMetric, time.isBefore(at(change)) ? before : after)))
                 .toList();
         pasts.add(NodeHistory.of(id, minutes, List.of()));
     }

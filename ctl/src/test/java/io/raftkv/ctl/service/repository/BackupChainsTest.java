@@ -147,9 +147,9 @@ final class BackupChainsTest {
             });
             return;
         }
-        ChainSelection choice = asked.get();
-        CatalogEntry end = choice.chain().end();
-        assertThat(choice.chain().archives()).isEqualTo(ancestry(end));
+        ChainSelection chainSelection = asked.get();
+        CatalogEntry end = chainSelection.chain().end();
+        assertThat(chainSelection.chain().archives()).isEqualTo(ancestry(end));
         GeneratedHistory newest = newestFirst(among).stream()
                 .filter(history -> holding.stream().anyMatch(each -> historyOf(each) == history))
                 .findFirst()
@@ -157,7 +157,7 @@ final class BackupChainsTest {
         assertThat(historyOf(end)).as("history of %s", end).isSameAs(newest);
         Set<GeneratedHistory> others =
                 new HashSet<>(holding.stream().map(this::historyOf).toList());
-        assertThat(choice.others()).hasSize(others.size() - 1);
+        assertThat(chainSelection.others()).hasSize(others.size() - 1);
         List<CatalogEntry> same =
                 holding.stream().filter(each -> historyOf(each) == newest).toList();
         long furthest = same.stream()
@@ -165,12 +165,12 @@ final class BackupChainsTest {
                 .max()
                 .orElseThrow();
         assertThat(reached(end, target)).as("by %s", end).hasValue(furthest);
-        assertThat(choice.chain().archives().stream()
+        assertThat(chainSelection.chain().archives().stream()
                         .filter(each -> reached(each, target).equals(OptionalLong.of(furthest))))
                 .as("no archive that is not needed")
                 .hasSizeLessThanOrEqualTo(
                         target instanceof RestoreTarget.AtTime
-                                ? choice.chain().archives().size()
+                                ? chainSelection.chain().archives().size()
                                 : 1);
     }
 
@@ -224,7 +224,7 @@ final class BackupChainsTest {
     }
 
     @Test
-    void shouldChooseAsTryingAllWould() {
+    void shouldChooseSameChainAsExhaustiveSearch() {
         Campaign.of("chains of backups", 250, 50_000).forEachSeed(seed -> {
             Random random = new Random(seed);
             generate(random);
@@ -244,13 +244,13 @@ final class BackupChainsTest {
     }
 
     @Test
-    void shouldKnowWhatCanBeRestoredAndWhyNot() {
+    void shouldIdentifyRestorableChainsAndExplainBrokenOnes() {
         Campaign.of("whole and broken chains", 300, 20_000).forEachSeed(seed -> {
             generate(new Random(seed));
             for (CatalogEntry each : entries) {
                 assertThat(chains.chain(each.id()).map(BackupChain::archives).orElse(List.of()))
                         .isEqualTo(ancestry(each));
-                assertThat(chains.flaw(each.id()).isPresent())
+                assertThat(chains.problem(each.id()).isPresent())
                         .isEqualTo(ancestry(each).isEmpty());
             }
             Optional<CatalogEntry> newest = entries.stream()
@@ -262,21 +262,21 @@ final class BackupChainsTest {
 
     /** The clock of the node that a backup came from ran ahead: that must not make it the latest for a day. */
     @Test
-    void shouldCallNewestWhatReachesFurthest() {
+    void shouldTreatChainWithHighestIndexAsNewest() {
         CatalogEntry ahead =
                 CatalogEntryFixtures.reaching(20, Instant.ofEpochMilli(START).plus(Duration.ofDays(1)));
         CatalogEntry newest = CatalogEntryFixtures.reaching(30, Instant.ofEpochMilli(START));
         List<CatalogEntry> both = List.of(newest, ahead);
 
         assertThat(BackupChains.of(both).newest().map(BackupChain::end)).contains(newest);
-        assertThat(RetentionEvaluator.of(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
+        assertThat(RetentionEvaluator.evaluate(both, both, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of()))
                 .filteredOn(RetentionDecision::kept)
                 .extracting(RetentionDecision::entry)
                 .containsExactly(newest);
     }
 
     @Test
-    void shouldNameTheNearestPointsAsIndexAndTime() {
+    void shouldReportNearestRestorePointsAsIndexAndTime() {
         CatalogEntry only = CatalogEntryFixtures.verified(Instant.ofEpochMilli(START), null);
         BackupChains one = BackupChains.of(List.of(only));
 
@@ -297,7 +297,7 @@ final class BackupChainsTest {
 
     /** A machine whose clock was ahead for one night must not hide everything that came later. */
     @Test
-    void shouldTakeForTheNewestWhatReachesFurthestNotWhatIsDatedLast() {
+    void shouldSelectNewestEntryByIndexInsteadOfTimestamp() {
         CatalogEntry future = CatalogEntryFixtures.reaching(20, Instant.parse("2030-01-01T00:00:00Z"));
         CatalogEntry later = CatalogEntryFixtures.reaching(30, Instant.ofEpochMilli(START));
 

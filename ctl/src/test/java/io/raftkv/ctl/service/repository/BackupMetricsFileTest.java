@@ -39,13 +39,13 @@ final class BackupMetricsFileTest {
     }
 
     @Test
-    void shouldSetStampsOfSuccessBySuccessOnly() throws IOException {
+    void shouldUpdateSuccessTimestampsOnlyOnSuccess() throws IOException {
         BackupMetricsFile file = metrics(MAIN);
 
-        file.failed(BackupMetricKind.FULL, 9);
+        file.recordFailure(BackupMetricKind.FULL, 9);
         assertThat(samples()).containsExactly("last_exit_code 9", "failures_total 1");
 
-        file.succeeded(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        file.recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
         List<String> stamps = List.of(
                 "last_success_timestamp_seconds 1767225600.000", "last_verified_timestamp_seconds 1767225600.000");
         assertThat(samples())
@@ -53,34 +53,34 @@ final class BackupMetricsFileTest {
                 .contains("size_bytes 4", "duration_seconds 2.500", "last_exit_code 0", "failures_total 1")
                 .noneMatch(line -> line.contains("drill"));
 
-        file.failed(BackupMetricKind.FULL, 11);
+        file.recordFailure(BackupMetricKind.FULL, 11);
         assertThat(samples()).containsAll(stamps).contains("last_exit_code 11", "failures_total 2");
     }
 
     /** Its schedule was installed, and no copy ever came: nobody looks there before the day when it is needed. */
     @Test
-    void shouldRingForARepositoryThatNeverGotACopy() throws IOException {
+    void shouldExposeAlertableMetricWhenNoCopyEverSucceeded() throws IOException {
         BackupMetricsFile file = metrics(MAIN);
 
-        file.failed(BackupMetricKind.COPY, 14);
+        file.recordFailure(BackupMetricKind.COPY, 14);
 
         assertThat(samples()).containsExactly("last_verified_timestamp_seconds 0");
         assertThat(samples("copy")).containsExactly("last_exit_code 14", "failures_total 1");
-        file.succeeded(BackupMetricKind.COPY, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
-        file.failed(BackupMetricKind.COPY, 14);
+        file.recordBackup(BackupMetricKind.COPY, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        file.recordFailure(BackupMetricKind.COPY, 14);
         assertThat(samples()).contains("last_verified_timestamp_seconds 1767225600.000");
     }
 
     /** Who looks for the last backup that stands alone must not be told of the last one of any kind. */
     @Test
-    void shouldTellIncrementalBackupsFromFullOnes() throws IOException {
+    void shouldDistinguishIncrementalFromFullBackups() throws IOException {
         BackupMetricsFile file = metrics(MAIN);
         CatalogEntry full = CatalogEntryFixtures.verified(MADE, null);
         CatalogEntry incremental = CatalogEntryFixtures.verified(MADE.plusSeconds(60), full.id())
                 .withDrill(BackupCheckResult.good(MADE.toEpochMilli(), VerificationLevel.RESTORED));
 
-        file.succeeded(BackupMetricKind.INCREMENTAL, List.of(full, incremental), 2500);
-        file.failed(BackupMetricKind.INCREMENTAL, 9);
+        file.recordBackup(BackupMetricKind.INCREMENTAL, List.of(full, incremental), 2500);
+        file.recordFailure(BackupMetricKind.INCREMENTAL, 9);
 
         assertThat(samples("full"))
                 .containsExactly(
@@ -104,7 +104,7 @@ final class BackupMetricsFileTest {
 
     @Test
     void shouldBeReadableByTheCollectorAndLeaveNothingElse() throws IOException {
-        metrics(MAIN).failed(BackupMetricKind.FULL, 1);
+        metrics(MAIN).recordFailure(BackupMetricKind.FULL, 1);
 
         assertThat(directory.toFile().list()).containsExactly("raftkv_backup_prod_main.prom");
         assertThat(PosixFilePermissions.toString(
@@ -114,30 +114,31 @@ final class BackupMetricsFileTest {
 
     /** Else a good backup in one of them would keep the alarm for the other quiet. */
     @Test
-    void shouldKeepRepositoriesApartWhoseDirectoriesHaveTheSameName() throws IOException {
+    void shouldDistinguishRepositoriesWithSameDirectoryName() throws IOException {
         RepositoryIdentity first = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/a/backups"), false);
         RepositoryIdentity second = new RepositoryIdentity("backups", new RepositoryAddress("/mnt/b/backups"), false);
-        metrics(first).failed(BackupMetricKind.FULL, 9);
+        metrics(first).recordFailure(BackupMetricKind.FULL, 9);
 
-        metrics(second).succeeded(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
-        BackupMetricsFile.ofDrills(new LocalDisk(), directory, "prod", second).failed(BackupMetricKind.DRILL, 11);
-        metrics(first).failed(BackupMetricKind.FULL, 9);
+        metrics(second).recordBackup(BackupMetricKind.FULL, List.of(CatalogEntryFixtures.verified(MADE, null)), 2500);
+        BackupMetricsFile.ofDrills(new LocalDisk(), directory, "prod", second)
+                .recordFailure(BackupMetricKind.DRILL, 11);
+        metrics(first).recordFailure(BackupMetricKind.FULL, 9);
 
         Path plain = directory.resolve("raftkv_backup_prod_backups.prom");
-        String other = "raftkv_backup_prod_" + second.longerName();
+        String other = "raftkv_backup_prod_" + second.uniqueName();
         assertThat(directory.toFile().list())
                 .containsExactlyInAnyOrder(plain.getFileName().toString(), other + ".prom", other + "_drill.prom");
         assertThat(plain).content().contains("failures_total{cluster=\"prod\",repo=\"backups\",kind=\"full\"} 2");
-        assertThat(directory.resolve(other + ".prom")).content().contains("repo=\"" + second.longerName() + "\"");
+        assertThat(directory.resolve(other + ".prom")).content().contains("repo=\"" + second.uniqueName() + "\"");
     }
 
     /** Its figures go on where they were: under another label, the old ones would grow older for ever. */
     @Test
-    void shouldKnowANamedRepositoryAgainThatHasMoved() throws IOException {
-        metrics(MAIN).failed(BackupMetricKind.FULL, 9);
+    void shouldRecognizeNamedRepositoryAfterMove() throws IOException {
+        metrics(MAIN).recordFailure(BackupMetricKind.FULL, 9);
 
         metrics(new RepositoryIdentity("main", new RepositoryAddress("/mnt/new"), true))
-                .failed(BackupMetricKind.FULL, 9);
+                .recordFailure(BackupMetricKind.FULL, 9);
 
         assertThat(samples()).contains("failures_total 2");
         assertThat(directory.toFile().list()).hasSize(1);

@@ -41,18 +41,18 @@ final class BackupPrunerTest {
     }
 
     private List<String> remaining() throws IOException {
-        return repository.catalogue().entries().stream().map(CatalogEntry::id).toList();
+        return repository.catalog().entries().stream().map(CatalogEntry::id).toList();
     }
 
     private void prune(BackupRetentionPolicy policy) throws IOException {
-        try (RepositoryLock lock = repository.lockAlone("backup prune", ignored -> {})) {
+        try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
             BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.carryOut(prune.decide(policy, Set.of()), ignored -> {});
+            prune.execute(prune.decide(policy, Set.of()), ignored -> {});
         }
     }
 
     @Test
-    void shouldRefuseWhileAnArchiveIsUnknown() throws IOException {
+    void shouldRefuseWhileArchiveIsNotInCatalog() throws IOException {
         add(0, null);
         add(1, null);
         Files.writeString(directory.resolve("b-20260105T000000Z.tar.gz"), "what is this");
@@ -64,7 +64,7 @@ final class BackupPrunerTest {
 
     /** The catalogue alone would keep the one that is gone, and delete the others. */
     @Test
-    void shouldKeepTheNewestBackupThatIsStillThere() throws IOException {
+    void shouldKeepNewestBackupWhoseArchiveExists() throws IOException {
         add(0, null);
         String newest = add(1, null);
         String gone = add(2, null);
@@ -78,7 +78,7 @@ final class BackupPrunerTest {
     }
 
     @Test
-    void shouldRememberDrillsOfBackupsThatAreGone() throws IOException {
+    void shouldKeepDrillRecordsOfPrunedBackups() throws IOException {
         String drilled = add(0, null);
         add(1, null);
         try (RepositoryLock lock = repository.lockShared("backup drill", ignored -> {})) {
@@ -107,7 +107,7 @@ final class BackupPrunerTest {
 
     /** A cable, or a server that was away: nothing goes for that, and nothing that continues it. */
     @Test
-    void shouldKeepWhatCouldNotBeReadOnce() throws IOException {
+    void shouldKeepBackupAfterTransientReadFailure() throws IOException {
         String unread = add(0, null);
         String continuing = add(1, unread);
         String damaged = add(2, null);

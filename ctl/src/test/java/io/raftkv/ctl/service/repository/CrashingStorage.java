@@ -106,9 +106,9 @@ final class CrashingStorage extends ForwardingStorage {
     }
 
     @Override
-    public void deliver(String archive) throws IOException {
+    public void uploadStaged(String archive) throws IOException {
         change();
-        super.deliver(archive);
+        super.uploadStaged(archive);
     }
 
     @Override

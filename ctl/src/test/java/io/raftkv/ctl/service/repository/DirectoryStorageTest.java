@@ -28,7 +28,7 @@ final class DirectoryStorageTest extends RepositoryContract {
 
     /** As by a timer of the machine, for a repository that an operator made. */
     @Test
-    void shouldGiveEverythingToWhomTheRepositoryBelongs() throws Exception {
+    void shouldAssignFilesToRepositoryOwner() throws Exception {
         boolean root = System.getProperty("user.name").equals("root");
         Repository repository = init();
         backUp(repository, BEGUN);
@@ -38,7 +38,7 @@ final class DirectoryStorageTest extends RepositoryContract {
 
         backUp(repository, BEGUN.plusSeconds(60));
         try (RepositoryLock lock = sharedLock(repository)) {
-            repository.sweep(lock);
+            repository.cleanUpAbandoned(lock);
         }
 
         try (Stream<Path> files = Files.walk(directory.resolve("repo"))) {
@@ -77,7 +77,7 @@ final class DirectoryStorageTest extends RepositoryContract {
     }
 
     @Test
-    void shouldWorkOnAShareWithoutModesThatIsPrivate() throws IOException {
+    void shouldWorkOnPrivateShareWithoutFileModes() throws IOException {
         List<String> warnings = new ArrayList<>();
 
         publish(share("rwx------", true, warnings), "a.tar.gz");
@@ -86,7 +86,7 @@ final class DirectoryStorageTest extends RepositoryContract {
     }
 
     @Test
-    void shouldLeaveNoBackupOpenToOthersWithoutAWord() throws IOException {
+    void shouldFailOrWarnWhenBackupIsReadableByOthers() throws IOException {
         List<String> warnings = new ArrayList<>();
 
         assertThatThrownBy(() -> publish(share("rwxr-xr-x", true, warnings), "refused.tar.gz"))

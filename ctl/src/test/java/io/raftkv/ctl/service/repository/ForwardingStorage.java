@@ -64,8 +64,8 @@ abstract class ForwardingStorage implements RepositoryStorage {
     }
 
     @Override
-    public void deliver(String archive) throws IOException {
-        storage.deliver(archive);
+    public void uploadStaged(String archive) throws IOException {
+        storage.uploadStaged(archive);
     }
 
     @Override
@@ -94,7 +94,7 @@ abstract class ForwardingStorage implements RepositoryStorage {
     }
 
     @Override
-    public Path place(String archive) throws IOException {
-        return storage.place(archive);
+    public Path localPath(String archive) throws IOException {
+        return storage.localPath(archive);
     }
 }

@@ -74,7 +74,7 @@ final class GeneratedHistory {
 
     private CatalogEntry entry(
             BackupId id, String parent, LogPosition follows, Long followsStamp, long last, long lastStamp, long now) {
-        BackupCheckResult outcome =
+        BackupCheckResult backupCheckResult =
                 random.nextInt(15) == 0 ? BackupCheckResult.bad(now, VerificationLevel.BYTES, "flipped") : null;
         return new CatalogEntry(
                 id.value(),
@@ -95,7 +95,7 @@ final class GeneratedHistory {
                 100,
                 now,
                 "test",
-                outcome,
+                backupCheckResult,
                 null,
                 null);
     }

@@ -34,7 +34,7 @@ final class IncomingBackupTest {
     }
 
     @Test
-    void shouldClearAwayOnlyWhatNobodyIsMakingAnyMore() throws IOException {
+    void shouldDeleteOnlyAbandonedPartialFiles() throws IOException {
         Repository ofTheDead = Repository.open(new CrashingStorage(storage, Integer.MAX_VALUE));
         BackupId dead;
         try (RepositoryLock lock = ofTheDead.lockShared("backup create", ignored -> {})) {
@@ -51,7 +51,7 @@ final class IncomingBackupTest {
             Files.writeString(place.resolve(".last-run.json.y.new"), "being written");
             Files.setLastModifiedTime(cut, FileTime.from(Instant.now().minus(Duration.ofDays(1))));
 
-            assertThat(repository.sweep(lock)).containsExactly(dead);
+            assertThat(repository.cleanUpAbandoned(lock)).containsExactly(dead);
 
             assertThat(storage.list("incoming"))
                     .extracting(StorageItem::name)

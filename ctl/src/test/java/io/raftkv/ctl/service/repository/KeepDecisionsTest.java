@@ -27,7 +27,7 @@ final class KeepDecisionsTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void shouldDecideAsTheRulesSay() {
+    void shouldMatchReferenceRetentionModel() {
         Campaign.of("retention", 300, 20_000).forEachSeed(seed -> {
             Random random = new Random(seed);
             List<CatalogEntry> entries = catalogue(random);
@@ -44,7 +44,7 @@ final class KeepDecisionsTest {
                     .filter(entry -> missingShare == 0 || random.nextInt(missingShare) > 0)
                     .toList();
 
-            List<RetentionDecision> decisions = RetentionEvaluator.of(shuffled, present, policy, held);
+            List<RetentionDecision> decisions = RetentionEvaluator.evaluate(shuffled, present, policy, held);
 
             Set<String> kept = decisions.stream()
                     .filter(RetentionDecision::kept)
@@ -190,7 +190,7 @@ final class KeepDecisionsTest {
         List<CatalogEntry> entries = List.of(older, failed, child);
 
         List<RetentionDecision> decisions =
-                RetentionEvaluator.of(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
+                RetentionEvaluator.evaluate(entries, entries, new BackupRetentionPolicy(1, 0, 0, 0, 0), Map.of());
 
         assertThat(decisions)
                 .filteredOn(RetentionDecision::kept)

@@ -32,14 +32,14 @@ final class ParentChoiceTest {
     }
 
     @Test
-    void shouldContinueTheNewest() {
+    void shouldChooseNewestBackupAsParent() {
         List<CatalogEntry> chain = chain(3);
 
         assertThat(choose(chain, 1, Duration.ofHours(23)).parent()).contains(chain.get(2));
     }
 
     @Test
-    void shouldBeginAnewWithAnotherHistory() {
+    void shouldStartNewChainForDifferentClusterOrEpoch() {
         assertThat(choose(List.of(), 1, Duration.ZERO).reason()).isEqualTo("there is no backup of this cluster yet");
         assertThat(choose(chain(2), 2, Duration.ofHours(1)).reason()).contains("started a new epoch");
         assertThat(ParentBackupSelection.of(chain(2), "two", 1, DAILY, START).parent())
@@ -48,13 +48,13 @@ final class ParentChoiceTest {
 
     /** Otherwise there would be no full backup until that date. */
     @Test
-    void shouldNotContinueAFullBackupThatIsDatedInTheFuture() {
+    void shouldNotExtendFutureDatedFullBackup() {
         assertThat(choose(chain(2), 1, Duration.ofDays(-3)).reason()).contains("is dated in the future");
     }
 
     /** The chain began at 03:30 in Berlin. */
     @Test
-    void shouldBeginAnewAfterATimeOfTheDayAlsoWhenItWasMissed() {
+    void shouldStartNewChainAfterDailyTimeEvenIfMissed() {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         BackupChainLimit at = BackupChainLimit.fullAt(LocalTime.of(2, 30), berlin);
         List<CatalogEntry> chain = chain(2);
@@ -74,7 +74,7 @@ final class ParentChoiceTest {
     }
 
     @Test
-    void shouldNotLetAChainGrowWithoutEnd() {
+    void shouldLimitChainAgeAndLength() {
         assertThat(choose(chain(2), 1, Duration.ofDays(1).minusMinutes(9)).reason())
                 .as("a timer is not exact")
                 .startsWith("a full backup is due every 1d, and the last one was b-20260101T023000Z");

@@ -103,27 +103,27 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     private static List<String> ids(Repository repository) throws IOException {
-        return repository.catalogue().entries().stream().map(CatalogEntry::id).toList();
+        return repository.catalog().entries().stream().map(CatalogEntry::id).toList();
     }
 
     private static void prune(Repository repository) throws IOException {
-        try (RepositoryLock lock = repository.lockAlone("backup prune", ignored -> {})) {
+        try (RepositoryLock lock = repository.lockExclusive("backup prune", ignored -> {})) {
             BackupPruner prune = new BackupPruner(repository, lock, Clock.systemUTC());
-            prune.carryOut(prune.decide(ONE, Set.of()), ignored -> {});
+            prune.execute(prune.decide(ONE, Set.of()), ignored -> {});
         }
     }
 
     @Test
-    void shouldLetManyWorkBesideEachOtherAndOneAlone() throws Exception {
+    void shouldAllowManySharedLocksOrOneExclusiveLock() throws Exception {
         Repository repository = init();
         Repository other = another();
         try (RepositoryLock one = sharedLock(repository);
                 RepositoryLock two = sharedLock(other)) {
             one.requireHeld();
             two.requireHeld();
-            assertLocked(() -> other.lockAlone("backup prune", ignored -> {}));
+            assertLocked(() -> other.lockExclusive("backup prune", ignored -> {}));
         }
-        try (RepositoryLock alone = repository.lockAlone("backup prune", ignored -> {})) {
+        try (RepositoryLock alone = repository.lockExclusive("backup prune", ignored -> {})) {
             alone.requireHeld();
             assertLocked(() -> sharedLock(other));
         }
@@ -131,7 +131,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldNeverLetTwoWorkAlone() throws Exception {
+    void shouldNeverGrantTwoExclusiveLocks() throws Exception {
         init();
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger entered = new AtomicInteger();
@@ -141,7 +141,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
             Repository own = another();
             all.add(threads.submit(() -> {
                 for (int round = 0; round < ROUNDS; round++) {
-                    try (RepositoryLock lock = own.lockAlone("backup prune", ignored -> {})) {
+                    try (RepositoryLock lock = own.lockExclusive("backup prune", ignored -> {})) {
                         assertThat(inside.incrementAndGet()).isEqualTo(1);
                         lock.requireHeld();
                         entered.incrementAndGet();
@@ -161,13 +161,13 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldNoticeThatItsLockWasRemoved() throws Exception {
+    void shouldDetectRemovedLock() throws Exception {
         Repository repository = init();
         Repository other = another();
         try (RepositoryLock lock = sharedLock(repository)) {
-            RepositoryLockFile held = other.holders().get(0);
-            assertThat(held.stale()).isFalse();
-            assertThat(other.removeLock(held)).isTrue();
+            RepositoryLockFile repositoryLockFile = other.holders().get(0);
+            assertThat(repositoryLockFile.stale()).isFalse();
+            assertThat(other.removeLock(repositoryLockFile)).isTrue();
 
             assertThatThrownBy(lock::requireHeld).hasMessageContaining("was lost");
             assertThatThrownBy(() -> repository.delete(lock, null, Instant.now()))
@@ -194,7 +194,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldTakeBackupsThatBeganInTheSameSecond() throws Exception {
+    void shouldAcceptBackupsStartedInSameSecond() throws Exception {
         init();
         ExecutorService threads = Executors.newFixedThreadPool(2);
         List<Future<CatalogEntry>> made = new ArrayList<>();
@@ -213,14 +213,14 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldKeepWhatABackupContinuesThatIsBeingMade() throws Exception {
+    void shouldKeepParentOfBackupInProgress() throws Exception {
         Repository repository = init();
         String old = add(repository, 0, null);
         String newest = add(repository, 1, null);
         try (RepositoryLock making = sharedLock(repository);
                 IncomingBackup incoming = repository.begin(making, BEGUN, false, Optional.of(old))) {
             Repository other = another();
-            assertLocked(() -> other.lockAlone("backup prune", ignored -> {}));
+            assertLocked(() -> other.lockExclusive("backup prune", ignored -> {}));
             // The mark alone protects it then.
             other.removeLock(other.holders().get(0));
 
@@ -233,7 +233,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldLeaveWholeBackupsOnlyWhereverAMakerIsKilled() throws Exception {
+    void shouldLeaveOnlyCompleteBackupsWhenKilledAtAnyPoint() throws Exception {
         init();
         boolean killed = true;
         for (int changes = 0; killed; changes++) {
@@ -251,10 +251,10 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
                     .as("killed after %s changes", changes)
                     .noneMatch(each -> each.kind().isProblem());
             try (RepositoryLock lock = sharedLock(next)) {
-                next.sweep(lock);
+                next.cleanUpAbandoned(lock);
                 RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
-                for (CatalogEntry entry : next.catalogue().entries()) {
-                    proof.proveBytes(entry, BackupProgress.NONE);
+                for (CatalogEntry entry : next.catalog().entries()) {
+                    proof.verifyBytes(entry, BackupProgress.NONE);
                 }
             }
             assertThat(new RepositoryCheck(next).run())
@@ -269,7 +269,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldKeepEachBackupWholeWhileTwoMachinesBackUpAndPrune() throws Exception {
+    void shouldKeepBackupsIntactDuringConcurrentBackupAndPrune() throws Exception {
         backUp(init(), BEGUN);
 
         Campaign.of("two machines, " + getClass().getSimpleName(), PAIRS, TORTURE_PAIRS)
@@ -293,8 +293,8 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         assertThat(ids(next)).isNotEmpty();
         try (RepositoryLock lock = sharedLock(next)) {
             RepositoryVerifier proof = new RepositoryVerifier(next, lock, new LocalDisk(), Clock.systemUTC());
-            for (CatalogEntry entry : next.catalogue().entries()) {
-                proof.proveBytes(entry, BackupProgress.NONE);
+            for (CatalogEntry entry : next.catalog().entries()) {
+                proof.verifyBytes(entry, BackupProgress.NONE);
             }
         }
     }
@@ -326,7 +326,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         try (RepositoryLock lock = sharedLock(other)) {
             RepositoryVerifier proof = new RepositoryVerifier(other, lock, new LocalDisk(), Clock.systemUTC());
 
-            assertThatThrownBy(() -> proof.proveBytes(other.require(id), BackupProgress.NONE))
+            assertThatThrownBy(() -> proof.verifyBytes(other.require(id), BackupProgress.NONE))
                     .isInstanceOf(BackupInvalidException.class)
                     .hasMessageContaining(id + ".tar.gz")
                     .hasMessageContaining("it is missing");
@@ -335,7 +335,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
     }
 
     @Test
-    void shouldKeepAProvenArchiveWhoseEntryFindsNoRoom() throws Exception {
+    void shouldKeepVerifiedArchiveWhenCatalogWriteRunsOutOfSpace() throws Exception {
         init();
         Repository full = Repository.open(new CatalogDiskFullStorage(new CrashingStorage(user(), Integer.MAX_VALUE)));
 
@@ -348,7 +348,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
         Repository next = another();
         assertThat(names(next.storage(), "")).contains(ARCHIVE);
         try (RepositoryLock lock = sharedLock(next)) {
-            next.sweep(lock);
+            next.cleanUpAbandoned(lock);
         }
         assertThat(ids(next)).hasSize(1).allMatch(ARCHIVE::startsWith);
         assertThat(next.storage().list("incoming")).isEmpty();
@@ -356,7 +356,7 @@ public abstract class RepositoryContract extends RepositoryStorageContract {
 
     /** Its deletion is announced in the entry before the archive goes: nobody takes it for one that was lost. */
     @Test
-    void shouldLeaveNoChainWithoutItsBeginningWhereverAPruneIsKilled() throws Exception {
+    void shouldLeaveNoBrokenChainWhenPruneIsKilledAtAnyPoint() throws Exception {
         Repository repository = init();
         boolean killed = true;
         for (int changes = 0; killed; changes++) {

@@ -67,7 +67,7 @@ final class RepositoryLockTest {
 
     /** A backup that takes longer than the pause between two must not be joined by the next one, and the one after. */
     @Test
-    void shouldLetOneRunOfAScheduleWorkAtATime() throws IOException {
+    void shouldAllowOneRunPerScheduleAtATime() throws IOException {
         Optional<String> schedule = Optional.of("prod");
         try (RepositoryLock running = repository.lockToAdd("backup create", schedule, takenOver::add)) {
             assertLocked(() -> repository.lockToAdd("backup create", schedule, takenOver::add));
@@ -83,13 +83,13 @@ final class RepositoryLockTest {
     }
 
     @Test
-    void shouldTakeOverFromAProcessThatIsKnownToBeGone() throws IOException {
+    void shouldTakeOverLockOfDeadProcess() throws IOException {
         ProcessIdentity self = ProcessIdentity.ofThisProcess();
         RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
         ProcessIdentity gone = new ProcessIdentity(self.pid(), self.startTicks() - 1, self.bootId());
         foreignLock(holder(gone, own.pidNamespace()), Duration.ZERO);
 
-        try (RepositoryLock lock = repository.lockAlone("backup prune", takenOver::add)) {
+        try (RepositoryLock lock = repository.lockExclusive("backup prune", takenOver::add)) {
             lock.requireHeld();
         }
 
@@ -97,7 +97,7 @@ final class RepositoryLockTest {
     }
 
     @Test
-    void shouldNotJudgeAProcessOfAnotherBootOrContainer() throws IOException {
+    void shouldNotAssumeHolderFromAnotherBootOrContainerIsDead() throws IOException {
         ProcessIdentity self = ProcessIdentity.ofThisProcess();
         RepositoryLockHolder own = RepositoryLockHolder.ofThisProcess("x", true, Instant.now());
         for (RepositoryLockHolder other : List.of(
@@ -110,16 +110,16 @@ final class RepositoryLockTest {
     }
 
     @Test
-    void shouldTakeOverWhatGaveNoSignOfLifeForTooLong() throws IOException {
+    void shouldTakeOverLockAfterHeartbeatTimeout() throws IOException {
         foreignLock(holder(new ProcessIdentity(1, 1, "another-boot"), ""), Duration.ofHours(9));
 
-        repository.lockAlone("backup prune", takenOver::add).close();
+        repository.lockExclusive("backup prune", takenOver::add).close();
 
         assertThat(takenOver).hasSize(1);
     }
 
     @Test
-    void shouldCountALockThatIsHalfWrittenUntilItExpires() throws IOException {
+    void shouldHonorPartiallyWrittenLockUntilItExpires() throws IOException {
         storage.create("locks/half.json", new byte[0]);
 
         assertLocked(() -> repository.lockShared("backup create", takenOver::add));
@@ -130,7 +130,7 @@ final class RepositoryLockTest {
     }
 
     @Test
-    void shouldSignThatItLives() throws Exception {
+    void shouldRefreshLockPeriodically() throws Exception {
         RepositoryLockTiming quick = new RepositoryLockTiming(Duration.ofMinutes(5), Duration.ofMillis(20));
         try (RepositoryLock lock = Repository.open(storage, quick).lockShared("backup create", takenOver::add)) {
             Path file = onlyLock();
@@ -146,7 +146,7 @@ final class RepositoryLockTest {
 
     /** Everything that could sign was stopped with the process: the file is there, and nobody may rely on it. */
     @Test
-    void shouldGiveUpBeforeOthersMayTakeOver() throws Exception {
+    void shouldTreatLockAsLostBeforeOthersCanTakeOver() throws Exception {
         RepositoryLockTiming times = new RepositoryLockTiming(Duration.ofMillis(400), Duration.ofMillis(100));
         StallingStorage stopped = new StallingStorage(storage);
         try (RepositoryLock lock = Repository.open(stopped, times).lockShared("backup create", takenOver::add)) {

@@ -40,7 +40,7 @@ public abstract class RepositoryStorageContract {
     /** An archive of these bytes, from the first one to its name. */
     static void add(RepositoryStorage storage, String archive, byte[] bytes) throws IOException {
         Files.write(storage.stage(archive), bytes);
-        storage.deliver(archive);
+        storage.uploadStaged(archive);
         storage.publish(archive);
         storage.discard(archive);
     }
@@ -71,7 +71,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldShowToOthersWhatItKeeps() throws Exception {
+    void shouldMakeWritesVisibleToOtherClients() throws Exception {
         RepositoryStorage storage = user();
         assertThat(storage.list("")).isEmpty();
         assertThat(storage.list("catalogue")).isEmpty();
@@ -101,7 +101,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldGiveANameToOneOnly() throws Exception {
+    void shouldLetAtMostOneConcurrentCreateSucceed() throws Exception {
         List<RepositoryStorage> users = new ArrayList<>();
         for (int user = 0; user < USERS; user++) {
             users.add(user());
@@ -129,7 +129,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldCountWhatIsRefreshedAsModifiedNow() throws Exception {
+    void shouldUpdateModificationTimeOnRefresh() throws Exception {
         RepositoryStorage storage = user();
         storage.create(LOCK, bytes("held"));
         Instant first = modified(storage);
@@ -143,7 +143,7 @@ public abstract class RepositoryStorageContract {
 
     /** Whoever lost a lock must hear of it, and whoever took it away must not see it again. */
     @Test
-    void shouldNotReviveWhatWasRevoked() throws Exception {
+    void shouldNotRecreateRevokedLockOnRefresh() throws Exception {
         RepositoryStorage holder = user();
         RepositoryStorage other = user();
         for (int round = 0; round < ROUNDS; round++) {
@@ -171,7 +171,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldBringBackTheSameBytes() throws Exception {
+    void shouldRoundTripArchiveBytes() throws Exception {
         byte[] large = new byte[LARGE_BYTES];
         new Random(1).nextBytes(large);
 
@@ -190,7 +190,7 @@ public abstract class RepositoryStorageContract {
     void shouldShowAnArchiveOnceItIsPublished() throws Exception {
         RepositoryStorage storage = user();
         Files.write(storage.stage(ARCHIVE), bytes("whole"));
-        storage.deliver(ARCHIVE);
+        storage.uploadStaged(ARCHIVE);
         assertThat(names(user(), "")).doesNotContain(ARCHIVE);
 
         storage.publish(ARCHIVE);
@@ -205,7 +205,7 @@ public abstract class RepositoryStorageContract {
         add(user(), ARCHIVE, bytes("the first one"));
         RepositoryStorage late = user();
         Files.write(late.stage(ARCHIVE), bytes("another"));
-        late.deliver(ARCHIVE);
+        late.uploadStaged(ARCHIVE);
 
         assertThatThrownBy(() -> late.publish(ARCHIVE)).isInstanceOf(FileAlreadyExistsException.class);
 
@@ -215,7 +215,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldHideAndRemoveWhatWasHalfBrought() throws Exception {
+    void shouldHideAndDiscardPartialUpload() throws Exception {
         killWhileBringing(ARCHIVE);
         RepositoryStorage next = user();
         assertThat(names(next, "")).doesNotContain(ARCHIVE);
@@ -228,7 +228,7 @@ public abstract class RepositoryStorageContract {
     }
 
     @Test
-    void shouldSayThatAnArchiveIsMissing() throws Exception {
+    void shouldReportMissingArchive() throws Exception {
         RepositoryStorage storage = user();
 
         assertThatThrownBy(() -> Files.size(storage.file(ARCHIVE)))

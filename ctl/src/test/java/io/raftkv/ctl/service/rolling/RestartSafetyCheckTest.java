@@ -35,13 +35,13 @@ final class RestartSafetyCheckTest {
 
     @ParameterizedTest
     @CsvSource({"A A A, A", "A A A, AB", "AB AB AB, BA", "BA BA BA, B", "X A A, A"})
-    void shouldLetThroughEachRoundOfAChangeAndTheRepairOfAWrongSecret(String running, String next) {
+    void shouldAllowEachRotationPhaseAndRepairOfWrongSecret(String running, String next) {
         assertThatCode(() -> restart(running, next)).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @CsvSource({"A A A, B", "A A A, BA", "AB AB AB, B", "A, B"})
-    void shouldRefuseToSkipARound(String running, String next) {
+    void shouldRefuseToSkipRotationPhase(String running, String next) {
         assertThatThrownBy(() -> restart(running, next)).hasMessageContaining("a different auth.jwt_secret");
     }
 }

@@ -32,12 +32,12 @@ final class RollingUpdateTest {
     /** Another program for each node. */
     private record Programs(SimulatedCluster cluster) implements NodeUpdate {
         @Override
-        public String words(RollingUpdateTarget node) {
+        public String describe(RollingUpdateTarget node) {
             return "install 2";
         }
 
         @Override
-        public Duration trial() {
+        public Duration observationPeriod() {
             return Duration.ofNanos(1);
         }
 
@@ -46,22 +46,22 @@ final class RollingUpdateTest {
         }
 
         @Override
-        public boolean isMade(String node) {
+        public boolean isApplied(String node) {
             return has(node, "2");
         }
 
         @Override
-        public void make(String node) {
+        public void apply(String node) {
             cluster.node(node).install("2", Duration.ZERO);
         }
 
         @Override
-        public boolean isTakenBack(String node) {
+        public boolean isRolledBack(String node) {
             return has(node, "1");
         }
 
         @Override
-        public void takeBack(String node) {
+        public void rollBack(String node) {
             cluster.node(node).install("1", Duration.ZERO);
         }
     }
@@ -155,7 +155,7 @@ final class RollingUpdateTest {
     }
 
     @Test
-    void shouldGoOnWithTheStepsThatEarlierVersionsBeganWith() {
+    void shouldResumeOperationStartedByEarlierVersion() {
         Campaign.of("restarts of earlier versions", 200, 20_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, RollingUpdateTest::ofBefore);
             life.endAfterInterruptions();
@@ -164,7 +164,7 @@ final class RollingUpdateTest {
     }
 
     @Test
-    void shouldExchangeEveryProgramWhenItIsResumed() {
+    void shouldUpgradeEveryNodeWhenResumed() {
         Campaign.of("upgrades interrupted and resumed", 400, 40_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, Programs::new);
             life.endAfterInterruptions();
@@ -174,7 +174,7 @@ final class RollingUpdateTest {
     }
 
     @Test
-    void shouldGiveEveryNodeItsProgramBackWhenItIsAborted() {
+    void shouldRestorePreviousBinaryOnEveryNodeWhenAborted() {
         Campaign.of("upgrades interrupted and aborted", 400, 40_000).forEachSeed(seed -> {
             OperationSimulation life = life(seed, Programs::new);
             if (!life.abortsAfterInterruptions(NoStep.class)) {
@@ -185,14 +185,14 @@ final class RollingUpdateTest {
     }
 
     @Test
-    void shouldGiveANodeItsProgramBackThatDoesNotStartWithTheNewOne() throws IOException {
+    void shouldRollBackNodeThatFailsToStartWithNewBinary() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         SimulatedNode node3 = cluster.node("node3");
         node3.endsAtOnceIf(() -> node3.program().equals("2"));
         List<Step> steps = all(cluster).steps(cluster, new Programs(cluster));
-        steps.get(0).act(ProgressListener.NONE);
+        steps.get(0).execute(ProgressListener.NONE);
 
-        assertThatThrownBy(() -> steps.get(1).act(ProgressListener.NONE))
+        assertThatThrownBy(() -> steps.get(1).execute(ProgressListener.NONE))
                 .isInstanceOfSatisfying(
                         CtlException.class,
                         failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.ROLLED_BACK))
@@ -207,10 +207,10 @@ final class RollingUpdateTest {
 
     /** Of two voters none leads once the other has stopped: to ask whether it may stop would be too late. */
     @Test
-    void shouldWaitForAStopThatIsUnderWay() throws IOException {
+    void shouldWaitForStopInProgress() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 2, 0);
         Step step = all(cluster).steps(cluster, new Programs(cluster)).get(0);
-        step.act(ProgressListener.NONE);
+        step.execute(ProgressListener.NONE);
         cluster.node("node2").stops();
 
         step.undo(ProgressListener.NONE);
@@ -221,12 +221,12 @@ final class RollingUpdateTest {
 
     /** Otherwise the step of a node that serves well would be called failed. */
     @Test
-    void shouldCallANodeDoneThoughTheMachineOfALaterOneIsGone() throws IOException {
+    void shouldVerifyCompletedNodeWhenLaterHostIsUnreachable() throws IOException {
         SimulatedCluster cluster = new SimulatedCluster(1, 3, 0);
         Step first = all(cluster).steps(cluster, new Programs(cluster)).get(0);
-        first.act(ProgressListener.NONE);
+        first.execute(ProgressListener.NONE);
         cluster.node("node1").vanish();
-        assertThat(first.isProven()).isTrue();
+        assertThat(first.isComplete()).isTrue();
     }
 
     /** It cannot be drained, and may vote all the same. */
@@ -240,11 +240,11 @@ final class RollingUpdateTest {
                 .steps(cluster, RESTART)
                 .get(0);
 
-        assertThat(step.isProven()).isFalse();
+        assertThat(step.isComplete()).isFalse();
         step.requireReady();
-        step.act(ProgressListener.NONE);
+        step.execute(ProgressListener.NONE);
 
-        assertThat(step.isProven()).isTrue();
+        assertThat(step.isComplete()).isTrue();
         assertThat(hung.isUp()).isTrue();
         assertThat(hung.boots()).isEqualTo(2);
         assertThat(cluster.violations).isEmpty();

@@ -44,14 +44,14 @@ final class ArchiveTransfer {
     /** As many as an upload can have. */
     private static final int PARTS_MAX = 10_000;
 
-    private static final int AT_ONCE = 4;
+    private static final int PARALLELISM = 4;
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** Whoever is slower than this gets no backup done. */
     private static final long BYTES_PER_SECOND_MIN = 16 << 10;
 
     /** Some stores copy all parts together before they answer. */
-    static final Duration COMPLETE_MAX = Duration.ofMinutes(10);
+    static final Duration COMPLETE_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int ATTEMPTS = 3;
 
@@ -71,31 +71,32 @@ final class ArchiveTransfer {
     }
 
     /** Nothing waits for a part, so it has all the time that a slow line needs; the lock has requests of its own. */
-    private static AwsRequestOverrideConfiguration patience(long bytes) {
-        return patience(Duration.ofMinutes(1).plusSeconds(bytes * AT_ONCE / BYTES_PER_SECOND_MIN));
+    private static AwsRequestOverrideConfiguration timeouts(long bytes) {
+        return timeouts(Duration.ofMinutes(1).plusSeconds(bytes * PARALLELISM / BYTES_PER_SECOND_MIN));
     }
 
-    private static AwsRequestOverrideConfiguration patience(Duration attempt) {
+    private static AwsRequestOverrideConfiguration timeouts(Duration attempt) {
         return AwsRequestOverrideConfiguration.builder()
                 .apiCallAttemptTimeout(attempt)
                 .apiCallTimeout(attempt.multipliedBy(ATTEMPTS))
                 .build();
     }
 
-    private static <T> List<T> inParts(long sizeBytes, BackupProgress progress, PartTask<T> work) throws IOException {
+    private static <T> List<T> mapParts(long sizeBytes, BackupProgress progress, PartTask<T> partTask)
+            throws IOException {
         long partBytes = partBytes(sizeBytes);
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, DaemonThreads.named("archive-part"));
+        ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM, DaemonThreads.factory("archive-part"));
         try {
             List<Future<T>> parts = new ArrayList<>();
             // An archive without any bytes has one part too.
             for (long offset = 0; offset == 0 || offset < sizeBytes; offset += partBytes) {
                 long from = offset;
                 int number = parts.size() + 1;
-                parts.add(threads.submit(() -> work.part(number, from, Math.min(partBytes, sizeBytes - from))));
+                parts.add(threads.submit(() -> partTask.part(number, from, Math.min(partBytes, sizeBytes - from))));
             }
             List<T> results = new ArrayList<>();
             for (Future<T> part : parts) {
-                results.add(result(part));
+                results.add(await(part));
                 progress.progress(Math.min(sizeBytes, results.size() * partBytes), sizeBytes);
             }
             return results;
@@ -104,7 +105,7 @@ final class ArchiveTransfer {
         }
     }
 
-    static <T> T result(Future<T> part) throws IOException {
+    static <T> T await(Future<T> part) throws IOException {
         try {
             return part.get();
         } catch (ExecutionException e) {
@@ -122,8 +123,8 @@ final class ArchiveTransfer {
     }
 
     /** Brings all parts there. If that fails, none of them stays. */
-    PendingUpload send(String key, Path file, BackupProgress progress) throws IOException {
-        String id = bucket.ask(
+    PendingUpload uploadParts(String key, Path file, BackupProgress progress) throws IOException {
+        String id = bucket.execute(
                 S3Action.WRITE,
                 () -> bucket.client()
                         .createMultipartUpload(
@@ -131,12 +132,12 @@ final class ArchiveTransfer {
                         .uploadId());
         try {
             long size = Files.size(file);
-            MessageDigest digests = startMd5();
+            MessageDigest digests = newMd5();
             List<CompletedPart> parts = new ArrayList<>();
-            for (SentPart sent : inParts(
+            for (SentPart sent : mapParts(
                     size,
                     progress,
-                    (number, offset, bytes) -> send(key, id, number, new FilePart(file, offset, bytes)))) {
+                    (number, offset, bytes) -> uploadParts(key, id, number, new FilePart(file, offset, bytes)))) {
                 parts.add(sent.part());
                 digests.update(sent.md5());
             }
@@ -150,10 +151,10 @@ final class ArchiveTransfer {
 
     private record SentPart(CompletedPart part, byte[] md5) {}
 
-    private SentPart send(String key, String id, int number, FilePart body) throws IOException {
+    private SentPart uploadParts(String key, String id, int number, FilePart body) throws IOException {
         try (body) {
             byte[] md5 = body.md5();
-            String eTag = bucket.ask(
+            String eTag = bucket.execute(
                     S3Action.WRITE,
                     () -> bucket.client()
                             .uploadPart(
@@ -164,7 +165,7 @@ final class ArchiveTransfer {
                                             .contentLength(body.bytes)
                                             // The store refuses a part that arrives with other bytes.
                                             .contentMD5(Base64.getEncoder().encodeToString(md5))
-                                            .overrideConfiguration(patience(body.bytes)),
+                                            .overrideConfiguration(timeouts(body.bytes)),
                                     RequestBody.fromContentProvider(body, body.bytes, "application/octet-stream"))
                             .eTag());
             return new SentPart(
@@ -173,16 +174,16 @@ final class ArchiveTransfer {
     }
 
     /** Leaves the first failure as the one to be told. */
-    private void abort(String key, String id, Exception because) {
+    private void abort(String key, String id, Exception failure) {
         try {
             abort(key, id);
         } catch (IOException | RuntimeException e) {
-            because.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
     void abort(String key, String id) throws IOException {
-        bucket.ask(
+        bucket.execute(
                 S3Action.ABORT,
                 () -> bucket.client()
                         .abortMultipartUpload(
@@ -191,7 +192,7 @@ final class ArchiveTransfer {
 
     /** Ends uploads to this key whose maker is gone. */
     void abortAll(String key) throws IOException {
-        List<MultipartUpload> left = bucket.ask(
+        List<MultipartUpload> remaining = bucket.execute(
                 S3Action.LIST_UPLOADS,
                 () -> bucket
                         .client()
@@ -201,7 +202,7 @@ final class ArchiveTransfer {
                         .stream()
                         .filter(upload -> upload.key().equals(key))
                         .toList());
-        for (MultipartUpload upload : left) {
+        for (MultipartUpload upload : remaining) {
             abort(key, upload.uploadId());
         }
     }
@@ -212,32 +213,32 @@ final class ArchiveTransfer {
      * @throws IOException if there is none, or it was another one and is deleted again
      */
     void complete(PendingUpload upload, Path file) throws IOException {
-        Optional<RemoteStorageException> refused = Optional.empty();
+        Optional<RemoteStorageException> completionError = Optional.empty();
         try {
-            bucket.ask(
+            bucket.execute(
                     S3Action.WRITE,
                     () -> bucket.client()
                             .completeMultipartUpload(complete -> complete.bucket(bucket.name())
                                     .key(upload.key())
                                     .uploadId(upload.id())
                                     .multipartUpload(parts -> parts.parts(upload.parts()))
-                                    .overrideConfiguration(patience(COMPLETE_MAX))));
+                                    .overrideConfiguration(timeouts(COMPLETE_TIMEOUT))));
         } catch (RemoteStorageException e) {
             // It may have been done all the same, and only the answer got lost: what counts is what is there.
-            refused = Optional.of(e);
+            completionError = Optional.of(e);
         }
-        Optional<S3Object> made = bucket.find(upload.key());
-        if (made.isEmpty()) {
-            throw refused.orElseGet(() -> new RemoteStorageException(
+        Optional<S3Object> object = bucket.find(upload.key());
+        if (object.isEmpty()) {
+            throw completionError.orElseGet(() -> new RemoteStorageException(
                     ExitCode.FAILURE,
                     upload.key() + " was uploaded, but is missing from the bucket",
                     "run the command again",
                     null));
         }
-        boolean same = made.get().size() == upload.sizeBytes()
-                && (upload.eTag().equals(made.get().eTag().replace("\"", "")) || isSame(upload, file));
-        if (!same && refused.isPresent()) {
-            throw refused.get(); // somebody else's, after this maker was taken for dead
+        boolean same = object.get().size() == upload.sizeBytes()
+                && (upload.eTag().equals(object.get().eTag().replace("\"", "")) || contentEquals(upload, file));
+        if (!same && completionError.isPresent()) {
+            throw completionError.get(); // somebody else's, after this maker was taken for dead
         }
         if (!same) {
             bucket.delete(upload.key());
@@ -250,19 +251,19 @@ final class ArchiveTransfer {
     }
 
     /** Where the store's own digest says nothing, as with keys of its own, the object is read back. */
-    private boolean isSame(PendingUpload upload, Path file) throws IOException {
-        List<Boolean> same = inParts(upload.sizeBytes(), BackupProgress.NONE, (number, offset, bytes) -> {
-            try (FilePart here = new FilePart(file, offset, bytes)) {
-                return read(upload.key(), offset, bytes, body -> isSame(body, here.newStream()));
+    private boolean contentEquals(PendingUpload upload, Path file) throws IOException {
+        List<Boolean> same = mapParts(upload.sizeBytes(), BackupProgress.NONE, (number, offset, bytes) -> {
+            try (FilePart local = new FilePart(file, offset, bytes)) {
+                return read(upload.key(), offset, bytes, body -> contentEquals(body, local.newStream()));
             }
         });
         return !same.contains(false);
     }
 
-    private static boolean isSame(InputStream there, InputStream here) throws IOException {
+    private static boolean contentEquals(InputStream remote, InputStream local) throws IOException {
         while (true) {
-            byte[] one = there.readNBytes(BUFFER_BYTES);
-            if (!Arrays.equals(one, here.readNBytes(BUFFER_BYTES))) {
+            byte[] one = remote.readNBytes(BUFFER_BYTES);
+            if (!Arrays.equals(one, local.readNBytes(BUFFER_BYTES))) {
                 return false;
             }
             if (one.length == 0) {
@@ -272,9 +273,9 @@ final class ArchiveTransfer {
     }
 
     /** Writes an object into a file. */
-    void fetch(String key, long sizeBytes, Path file, BackupProgress progress) throws IOException {
+    void download(String key, long sizeBytes, Path file, BackupProgress progress) throws IOException {
         Files.createFile(file);
-        inParts(
+        mapParts(
                 sizeBytes,
                 progress,
                 (number, offset, bytes) -> read(key, offset, bytes, body -> {
@@ -292,7 +293,7 @@ final class ArchiveTransfer {
             return reader.read(InputStream.nullInputStream());
         }
         try {
-            return bucket.ask(
+            return bucket.execute(
                     S3Action.READ,
                     () -> bucket.client()
                             .getObject(
@@ -300,8 +301,8 @@ final class ArchiveTransfer {
                                             .key(key)
                                             .versionId(bucket.version(key))
                                             .range("bytes=" + offset + "-" + (offset + bytes - 1))
-                                            .overrideConfiguration(patience(bytes)),
-                                    (answer, body) -> {
+                                            .overrideConfiguration(timeouts(bytes)),
+                                    (response, body) -> {
                                         try {
                                             return reader.read(body);
                                         } catch (IOException e) {
@@ -310,7 +311,7 @@ final class ArchiveTransfer {
                                         }
                                     }));
         } catch (RemoteStorageException e) {
-            throw LocalFileException.in(e).orElse(e);
+            throw LocalFileException.findCause(e).orElse(e);
         }
     }
 
@@ -322,10 +323,10 @@ final class ArchiveTransfer {
             super(cause);
         }
 
-        static Optional<IOException> in(Throwable problem) {
+        static Optional<IOException> findCause(Throwable problem) {
             for (Throwable cause = problem; cause != null; cause = cause.getCause()) {
-                if (cause instanceof LocalFileException here) {
-                    return Optional.of(here.getCause());
+                if (cause instanceof LocalFileException local) {
+                    return Optional.of(local.getCause());
                 }
             }
             return Optional.empty();
@@ -337,22 +338,22 @@ final class ArchiveTransfer {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.seek(offset);
             byte[] buffer = new byte[BUFFER_BYTES];
-            long left = bytes;
+            long remaining = bytes;
             for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
-                left -= count;
+                remaining -= count;
                 try {
                     out.write(buffer, 0, count);
                 } catch (IOException e) {
                     throw new LocalFileException(e);
                 }
             }
-            if (left != 0) {
+            if (remaining != 0) {
                 throw new IOException("the response was truncated");
             }
         }
     }
 
-    private static MessageDigest startMd5() {
+    private static MessageDigest newMd5() {
         try {
             return MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
@@ -387,7 +388,7 @@ final class ArchiveTransfer {
         }
 
         byte[] md5() throws IOException {
-            MessageDigest digest = startMd5();
+            MessageDigest digest = newMd5();
             byte[] buffer = new byte[BUFFER_BYTES];
             InputStream input = newStream();
             for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
@@ -405,11 +406,11 @@ final class ArchiveTransfer {
     /** The next bytes of a stream, and then its end. */
     private static final class LimitedInputStream extends InputStream {
         private final InputStream input;
-        private long left;
+        private long remaining;
 
         LimitedInputStream(InputStream input, long bytes) {
             this.input = input;
-            this.left = bytes;
+            this.remaining = bytes;
         }
 
         @Override
@@ -420,11 +421,11 @@ final class ArchiveTransfer {
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
-            if (left == 0) {
+            if (remaining == 0) {
                 return -1;
             }
-            int count = input.read(buffer, offset, (int) Math.min(length, left));
-            left -= Math.max(count, 0);
+            int count = input.read(buffer, offset, (int) Math.min(length, remaining));
+            remaining -= Math.max(count, 0);
             return count;
         }
 

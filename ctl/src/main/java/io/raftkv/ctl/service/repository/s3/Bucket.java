@@ -35,16 +35,16 @@ final class Bucket {
 
     private final S3Client client;
     private final String name;
-    private final S3ErrorTranslator problem;
-    private final Optional<Instant> past;
+    private final S3ErrorTranslator errorTranslator;
+    private final Optional<Instant> asOf;
     /** Ids of those that were current in the past, as far as a list was asked for them. */
     private final Map<String, String> versions = new ConcurrentHashMap<>();
 
     Bucket(S3Client client, S3Address address) {
         this.client = client;
-        this.past = address.past();
+        this.asOf = address.asOf();
         this.name = address.bucket();
-        this.problem = new S3ErrorTranslator(client, address);
+        this.errorTranslator = new S3ErrorTranslator(client, address);
     }
 
     S3Client client() {
@@ -55,28 +55,28 @@ final class Bucket {
         return name;
     }
 
-    <T> T ask(S3Action access, Supplier<T> request) throws RemoteStorageException {
-        if (past.isPresent() && access.changes()) {
+    <T> T execute(S3Action s3Action, Supplier<T> request) throws RemoteStorageException {
+        if (asOf.isPresent() && s3Action.isWrite()) {
             throw new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
-                    "bucket " + name + " was opened as of " + past.get() + " and is therefore read-only",
+                    "bucket " + name + " was opened as of " + asOf.get() + " and is therefore read-only",
                     "omit " + S3Address.AS_OF,
                     null);
         }
         try {
             return request.get();
         } catch (SdkException e) {
-            throw problem.of(e, access);
+            throw errorTranslator.translate(e, s3Action);
         }
     }
 
     /** What begins with the prefix, up to the next slash. */
     BucketListing list(String prefix) throws IOException {
-        return past.isPresent() ? listPast(prefix, past.get()) : listPresent(prefix);
+        return asOf.isPresent() ? listAsOf(prefix, asOf.get()) : listCurrent(prefix);
     }
 
-    private BucketListing listPresent(String prefix) throws IOException {
-        return ask(S3Action.LIST, () -> {
+    private BucketListing listCurrent(String prefix) throws IOException {
+        return execute(S3Action.LIST, () -> {
             List<S3Object> objects = new ArrayList<>();
             List<String> folders = new ArrayList<>();
             for (ListObjectsV2Response page : client.listObjectsV2Paginator(
@@ -89,8 +89,8 @@ final class Bucket {
     }
 
     /** Of each key, what was written last before that time, unless it was deleted after that. */
-    private BucketListing listPast(String prefix, Instant time) throws IOException {
-        return ask(S3Action.LIST_VERSIONS, () -> {
+    private BucketListing listAsOf(String prefix, Instant time) throws IOException {
+        return execute(S3Action.LIST_VERSIONS, () -> {
             Map<String, ObjectVersion> newest = new TreeMap<>();
             Map<String, Instant> deleted = new HashMap<>();
             List<String> folders = new ArrayList<>();
@@ -143,7 +143,7 @@ final class Bucket {
     }
 
     Optional<byte[]> read(String key) throws IOException {
-        if (past.isPresent() && version(key) == null && find(key).isEmpty()) {
+        if (asOf.isPresent() && version(key) == null && find(key).isEmpty()) {
             return Optional.empty();
         }
         return read(key, version(key));
@@ -151,10 +151,10 @@ final class Bucket {
 
     /** @param version {@code null} for the current one */
     Optional<byte[]> read(String key, String version) throws IOException {
-        Optional<byte[]> content = ask(S3Action.READ, () -> {
+        Optional<byte[]> content = execute(S3Action.READ, () -> {
             try {
                 return Optional.of(client.getObject(
-                        get -> get.bucket(name).key(key).versionId(version), (answer, body) -> content(key, body)));
+                        get -> get.bucket(name).key(key).versionId(version), (response, body) -> content(key, body)));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             }
@@ -175,11 +175,13 @@ final class Bucket {
     }
 
     void put(String key, byte[] content) throws IOException {
-        ask(S3Action.WRITE, () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
+        execute(
+                S3Action.WRITE,
+                () -> client.putObject(put -> put.bucket(name).key(key), RequestBody.fromBytes(content)));
     }
 
     void delete(String key) throws IOException {
-        ask(
+        execute(
                 S3Action.DELETE,
                 () -> client.deleteObject(delete -> delete.bucket(name).key(key)));
     }

@@ -38,7 +38,7 @@ final class ObjectLockRetention implements ObjectRetention {
     @Override
     public void extend(Collection<String> names, Instant until) throws IOException {
         Instant second = until.truncatedTo(ChronoUnit.SECONDS); // what every store can remember
-        SmallObjectCache.manyAtOnce(names, name -> {
+        SmallObjectCache.mapInParallel(names, name -> {
             extend(keys.apply(name), second);
             return name;
         });
@@ -46,7 +46,7 @@ final class ObjectLockRetention implements ObjectRetention {
 
     private void extend(String key, Instant until) throws IOException {
         try {
-            bucket.ask(
+            bucket.execute(
                     S3Action.LOCK,
                     () -> bucket.client()
                             .putObjectRetention(put -> put.bucket(bucket.name())
@@ -56,13 +56,13 @@ final class ObjectLockRetention implements ObjectRetention {
                                             .retainUntilDate(until))));
         } catch (RemoteStorageException refused) {
             // As is each attempt to shorten it, also one of somebody who came a moment too late.
-            if (!isKept(key, until, refused)) {
+            if (!isRetained(key, until, refused)) {
                 throw refused;
             }
         }
     }
 
-    private boolean isKept(String key, Instant until, RemoteStorageException refused) {
+    private boolean isRetained(String key, Instant until, RemoteStorageException refused) {
         try {
             return until(key, null).filter(known -> !known.isBefore(until)).isPresent();
         } catch (IOException e) {
@@ -73,21 +73,21 @@ final class ObjectLockRetention implements ObjectRetention {
 
     @Override
     public Map<String, Instant> until(Collection<String> names) throws IOException {
-        Map<String, Instant> kept = new TreeMap<>();
-        var answers = SmallObjectCache.manyAtOnce(names, name -> until(keys.apply(name), null))
+        Map<String, Instant> retained = new TreeMap<>();
+        var dates = SmallObjectCache.mapInParallel(names, name -> until(keys.apply(name), null))
                 .iterator();
         for (String name : names) {
-            answers.next().ifPresent(until -> kept.put(name, until));
+            dates.next().ifPresent(until -> retained.put(name, until));
         }
-        return kept;
+        return retained;
     }
 
     @Override
-    public List<byte[]> replaced(String name) throws IOException {
+    public List<byte[]> previousVersions(String name) throws IOException {
         String key = keys.apply(name);
-        List<byte[]> kept = new ArrayList<>();
+        List<byte[]> retained = new ArrayList<>();
         try {
-            List<ObjectVersion> versions = bucket.ask(
+            List<ObjectVersion> versions = bucket.execute(
                     S3Action.LIST_VERSIONS,
                     () -> bucket
                             .client()
@@ -102,18 +102,18 @@ final class ObjectLockRetention implements ObjectRetention {
                         && until(key, version.versionId())
                                 .filter(Instant.now()::isBefore)
                                 .isPresent()) {
-                    bucket.read(key, version.versionId()).ifPresent(kept::add);
+                    bucket.read(key, version.versionId()).ifPresent(retained::add);
                 }
             }
         } catch (RemoteStorageException withoutVersionsOrLocks) {
             // Most buckets, and the credentials for them. A store that is in trouble fails the next request, too.
         }
-        return kept;
+        return retained;
     }
 
     /** @param version {@code null} for the current one */
     private Optional<Instant> until(String key, String version) throws IOException {
-        return bucket.ask(S3Action.SEE_LOCKS, () -> {
+        return bucket.execute(S3Action.SEE_LOCKS, () -> {
             try {
                 return Optional.ofNullable(bucket.client()
                         .getObjectRetention(

@@ -14,17 +14,17 @@ enum S3Action {
     LOCK("lock objects in", "s3:PutObjectRetention", ExitCode.NOT_WRITABLE),
     SEE_LOCKS("read object retention in", "s3:GetObjectRetention", ExitCode.ACCESS_DENIED);
 
-    final String words;
+    final String description;
     final String permission;
     final ExitCode denied;
 
-    S3Action(String words, String permission, ExitCode denied) {
-        this.words = words;
+    S3Action(String description, String permission, ExitCode denied) {
+        this.description = description;
         this.permission = permission;
         this.denied = denied;
     }
 
-    boolean changes() {
+    boolean isWrite() {
         return denied == ExitCode.NOT_WRITABLE;
     }
 }

@@ -50,11 +50,11 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
 
     /** @throws CtlException if it names no bucket, or a setting that there is not */
     static S3Address of(RepositoryAddress address) {
-        String[] place = address.place().split("/", 2);
-        if (place[0].isEmpty()) {
+        String[] parts = address.location().split("/", 2);
+        if (parts[0].isEmpty()) {
             throw new CtlException(ExitCode.USAGE, "the address has no bucket name", "s3://BUCKET/PREFIX");
         }
-        String prefix = place.length == 1 ? "" : place[1].replaceAll("^/+|/+$", "");
+        String prefix = parts.length == 1 ? "" : parts[1].replaceAll("^/+|/+$", "");
         Map<String, String> settings = new LinkedHashMap<>(settings(address));
         for (String name : settings.keySet()) {
             if (!NAMES.contains(name)) {
@@ -68,8 +68,8 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
             }
         }
         settings.computeIfPresent(ENDPOINT, (name, url) -> withScheme(url));
-        settings.computeIfPresent(PATH_STYLE, S3Address::flag);
-        return new S3Address(place[0], prefix.isEmpty() ? "" : prefix + "/", settings);
+        settings.computeIfPresent(PATH_STYLE, S3Address::parseFlag);
+        return new S3Address(parts[0], prefix.isEmpty() ? "" : prefix + "/", settings);
     }
 
     private static Map<String, String> settings(RepositoryAddress address) {
@@ -80,7 +80,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
         }
     }
 
-    private static String flag(String name, String value) {
+    private static String parseFlag(String name, String value) {
         try {
             return String.valueOf(ValueParsers.bool(value));
         } catch (IllegalArgumentException e) {
@@ -97,7 +97,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     }
 
     /** Empty for the present. */
-    Optional<Instant> past() {
+    Optional<Instant> asOf() {
         try {
             return setting(AS_OF).map(time -> HumanTime.parse(time, Instant.now(), ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
@@ -106,7 +106,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
     }
 
     /** The same with all that the environment adds to it. */
-    S3Address in(Map<String, String> environment) {
+    S3Address withEnvironment(Map<String, String> environment) {
         Map<String, String> complete = new LinkedHashMap<>(settings);
         Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
         VARIABLES.forEach((name, variables) -> variables.stream()
@@ -133,7 +133,7 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
      *
      * @throws CtlException when the credentials are in this environment only
      */
-    public static RepositoryAddress lasting(RepositoryAddress address, Map<String, String> environment) {
+    public static RepositoryAddress selfContained(RepositoryAddress address, Map<String, String> environment) {
         S3Address given = of(address);
         if (given.setting(PROFILE).isEmpty()
                 && !environment.getOrDefault(KEY_VARIABLE, "").isBlank()) {
@@ -143,15 +143,18 @@ public record S3Address(String bucket, String prefix, Map<String, String> settin
                     "save the credentials in a profile (aws configure --profile raftkv), and add"
                             + " profile=raftkv to the repository address");
         }
-        Map<String, String> lasting = new LinkedHashMap<>(given.in(environment).settings());
-        lasting.entrySet().removeIf(each -> FILES.contains(each.getKey()) && !Files.exists(Path.of(each.getValue())));
-        String query = lasting.entrySet().stream()
-                .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+        Map<String, String> selfContained =
+                new LinkedHashMap<>(given.withEnvironment(environment).settings());
+        selfContained
+                .entrySet()
+                .removeIf(each -> FILES.contains(each.getKey()) && !Files.exists(Path.of(each.getValue())));
+        String query = selfContained.entrySet().stream()
+                .map(each -> each.getKey() + "=" + encode(each.getValue()))
                 .collect(Collectors.joining("&"));
         return new RepositoryAddress(address.key() + (query.isEmpty() ? "" : "?" + query));
     }
 
-    private static String encoded(String value) {
+    private static String encode(String value) {
         return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
     }
 

@@ -25,7 +25,7 @@ public final class S3ClassLoader extends URLClassLoader {
     private static final String DIRECTORY = "s3";
 
     /** One for all repositories of this process. */
-    private static RemoteStorageFactory opener;
+    private static RemoteStorageFactory remoteStorageFactory;
 
     private S3ClassLoader(List<URL> jars) {
         super(jars.toArray(URL[]::new), S3ClassLoader.class.getClassLoader());
@@ -35,21 +35,22 @@ public final class S3ClassLoader extends URLClassLoader {
     public static RepositoryStorage open(
             RepositoryAddress address, Map<String, String> environment, String location, LocalArchiveCache copies) {
         synchronized (S3ClassLoader.class) {
-            if (opener == null) {
-                opener = load();
+            if (remoteStorageFactory == null) {
+                remoteStorageFactory = load();
             }
         }
-        return opener.open(address, environment, location, copies);
+        return remoteStorageFactory.open(address, environment, location, copies);
     }
 
     private static RemoteStorageFactory load() {
         try {
-            URL own = S3ClassLoader.class.getProtectionDomain().getCodeSource().getLocation();
-            Path libraries = Path.of(own.toURI()).resolveSibling(DIRECTORY);
+            URL codeLocation =
+                    S3ClassLoader.class.getProtectionDomain().getCodeSource().getLocation();
+            Path libraries = Path.of(codeLocation.toURI()).resolveSibling(DIRECTORY);
             if (!Files.isDirectory(libraries)) {
                 return S3Storage::open; // a class path that has everything, as in tests
             }
-            List<URL> jars = new ArrayList<>(List.of(own));
+            List<URL> jars = new ArrayList<>(List.of(codeLocation));
             try (Stream<Path> files = Files.list(libraries)) {
                 for (Path jar : files.sorted().toList()) {
                     jars.add(jar.toUri().toURL());
@@ -74,8 +75,8 @@ public final class S3ClassLoader extends URLClassLoader {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
-            Class<?> known = findLoadedClass(name);
-            return known == null ? findClass(name) : known;
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
         }
     }
 }

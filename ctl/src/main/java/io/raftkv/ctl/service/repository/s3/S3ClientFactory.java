@@ -47,25 +47,25 @@ final class S3ClientFactory {
      * With its repetitions. A lock is trusted for half of the five minutes that it lasts, and what is deleted after that
      * look takes four requests: so none arrives when somebody else may have taken over.
      */
-    private static final Duration REQUEST_MAX = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(12);
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(8);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(8);
     private static final String DEFAULT_PROFILE = "default";
 
     /** Every bucket can be found from there. */
-    private static final String FIRST_REGION = "us-east-1";
+    private static final String DEFAULT_REGION = "us-east-1";
 
-    private final S3Address given;
+    private final S3Address explicitAddress;
     private final S3Address address;
     private final Map<String, String> environment;
     private final ProfileFile files;
     private final String profile;
     private final AwsCredentialsProvider profileReader;
 
-    private S3ClientFactory(S3Address given, Map<String, String> environment) {
-        this.given = given;
-        this.address = given.in(environment);
+    private S3ClientFactory(S3Address explicitAddress, Map<String, String> environment) {
+        this.explicitAddress = explicitAddress;
+        this.address = explicitAddress.withEnvironment(environment);
         this.environment = environment;
         this.files = files();
         this.profile = address.setting(S3Address.PROFILE).orElse(DEFAULT_PROFILE);
@@ -89,7 +89,7 @@ final class S3ClientFactory {
         S3ClientBuilder builder = S3Client.builder()
                 .region(Region.of(address.setting(S3Address.REGION)
                         .or(() -> property("region"))
-                        .orElse(FIRST_REGION)))
+                        .orElse(DEFAULT_REGION)))
                 .credentialsProvider(credentials())
                 .httpClient(http(endpoint))
                 // Most other stores do not have a name in DNS for each bucket.
@@ -106,8 +106,8 @@ final class S3ClientFactory {
                 .overrideConfiguration(options -> options.defaultProfileFile(files)
                         .defaultProfileName(profile)
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy())
-                        .apiCallTimeout(REQUEST_MAX)
-                        .apiCallAttemptTimeout(ATTEMPT_MAX));
+                        .apiCallTimeout(REQUEST_TIMEOUT)
+                        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT));
         endpoint.ifPresent(builder::endpointOverride);
         return builder.build();
     }
@@ -132,22 +132,22 @@ final class S3ClientFactory {
     }
 
     private Optional<String> property(String name) {
-        return files.profile(profile).flatMap(known -> known.property(name));
+        return files.profile(profile).flatMap(section -> section.property(name));
     }
 
     private Optional<String> endpoint() {
         Optional<Profile> services = property("services").flatMap(name -> files.getSection("services", name));
         return address.setting(S3Address.ENDPOINT)
-                .or(() -> services.flatMap(known -> known.property("s3.endpoint_url")))
+                .or(() -> services.flatMap(section -> section.property("s3.endpoint_url")))
                 .or(() -> property("endpoint_url"));
     }
 
     /** A profile in the address goes before keys in the environment; one in the environment does not. */
     private AwsCredentialsProvider credentials() {
-        AwsCredentialsProvider ofProfile = this::ofProfile;
-        if (given.setting(S3Address.PROFILE).isPresent()) {
+        AwsCredentialsProvider profileCredentials = this::profileCredentials;
+        if (explicitAddress.setting(S3Address.PROFILE).isPresent()) {
             requireProfile();
-            return ofProfile;
+            return profileCredentials;
         }
         String key = environment.getOrDefault(S3Address.KEY_VARIABLE, "");
         if (!key.isBlank()) {
@@ -163,7 +163,7 @@ final class S3ClientFactory {
         }
         AwsCredentialsProviderChain.Builder chain = AwsCredentialsProviderChain.builder()
                 .addCredentialsProvider(WebIdentityTokenFileCredentialsProvider.create())
-                .addCredentialsProvider(ofProfile)
+                .addCredentialsProvider(profileCredentials)
                 .addCredentialsProvider(ContainerCredentialsProvider.builder().build());
         if (!environment.getOrDefault("AWS_EC2_METADATA_DISABLED", "").equalsIgnoreCase("true")) {
             chain.addCredentialsProvider(
@@ -172,7 +172,7 @@ final class S3ClientFactory {
         return chain.build();
     }
 
-    private AwsCredentials ofProfile() {
+    private AwsCredentials profileCredentials() {
         try {
             return profileReader.resolveCredentials();
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -203,17 +203,17 @@ final class S3ClientFactory {
     private SdkHttpClient http(Optional<URI> endpoint) {
         ProxyConfiguration.Builder proxy = ProxyConfiguration.builder()
                 .scheme(endpoint.map(URI::getScheme).orElse("https")); // which of http_proxy and https_proxy counts
-        Set<String> direct = reachedDirectly(environment);
+        Set<String> direct = nonProxyHosts(environment);
         if (!direct.isEmpty()) {
             proxy.nonProxyHosts(direct);
         }
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(CONNECT_MAX)
-                .socketTimeout(ArchiveTransfer.COMPLETE_MAX) // each request has a time of its own
+                .connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(ArchiveTransfer.COMPLETE_TIMEOUT) // each request has a time of its own
                 .proxyConfiguration(proxy.build());
         address.setting(S3Address.CA_FILE).ifPresent(file -> {
-            TrustManager[] authorities = authorities(Path.of(file));
-            http.tlsTrustManagersProvider(() -> authorities);
+            TrustManager[] trustManagers = trustManagers(Path.of(file));
+            http.tlsTrustManagersProvider(() -> trustManagers);
         });
         return http.build();
     }
@@ -222,7 +222,7 @@ final class S3ClientFactory {
      * The hosts in {@code no_proxy} with all names below them, as curl reads it, written as the SDK wants them: as
      * patterns.
      */
-    static Set<String> reachedDirectly(Map<String, String> environment) {
+    static Set<String> nonProxyHosts(Map<String, String> environment) {
         String hosts = environment.getOrDefault("no_proxy", environment.getOrDefault("NO_PROXY", ""));
         return Arrays.stream(hosts.toLowerCase(Locale.ROOT).split("[,\\s]+"))
                 .map(host -> host.replaceFirst("^\\*?\\.", ""))
@@ -231,7 +231,7 @@ final class S3ClientFactory {
                 .collect(Collectors.toSet());
     }
 
-    private static TrustManager[] authorities(Path file) {
+    private static TrustManager[] trustManagers(Path file) {
         try {
             return TlsSockets.trusting(file);
         } catch (IOException | GeneralSecurityException e) {

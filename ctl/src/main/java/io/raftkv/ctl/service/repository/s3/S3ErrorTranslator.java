@@ -25,7 +25,7 @@ final class S3ErrorTranslator {
     private static final int DENIED = 403;
     private static final int SERVER_ERROR = 500;
     private static final int NOT_IMPLEMENTED = 501;
-    private static final int FULL = 507;
+    private static final int INSUFFICIENT_STORAGE = 507;
 
     private final S3Client client;
     private final S3Address address;
@@ -35,8 +35,10 @@ final class S3ErrorTranslator {
         this.address = address;
     }
 
-    RemoteStorageException of(SdkException problem, S3Action access) {
-        return problem instanceof AwsServiceException answer ? refused(answer, access) : unanswered(problem);
+    RemoteStorageException translate(SdkException problem, S3Action s3Action) {
+        return problem instanceof AwsServiceException response
+                ? serviceError(response, s3Action)
+                : clientError(problem);
     }
 
     private String endpoint() {
@@ -46,33 +48,33 @@ final class S3ErrorTranslator {
                 .orElse("AWS");
     }
 
-    private RemoteStorageException refused(AwsServiceException answer, S3Action access) {
-        Optional<AwsErrorDetails> details = Optional.ofNullable(answer.awsErrorDetails());
+    private RemoteStorageException serviceError(AwsServiceException response, S3Action s3Action) {
+        Optional<AwsErrorDetails> details = Optional.ofNullable(response.awsErrorDetails());
         String code = details.map(AwsErrorDetails::errorCode).orElse("");
-        String words = details.map(AwsErrorDetails::errorMessage).orElse("");
-        Optional<String> region = region(details, words);
-        if (region.isPresent() && (answer.statusCode() == MOVED || code.startsWith("AuthorizationHeader"))) {
+        String message = details.map(AwsErrorDetails::errorMessage).orElse("");
+        Optional<String> region = region(details, message);
+        if (region.isPresent() && (response.statusCode() == MOVED || code.startsWith("AuthorizationHeader"))) {
             return new RemoteStorageException(
                     ExitCode.USAGE,
                     "bucket " + address.bucket() + " is in another region: " + region.get(),
                     "add region=" + region.get() + " to the repository address",
-                    answer);
+                    response);
         }
-        if (code.contains("Quota") || code.contains("StorageFull") || answer.statusCode() == FULL) {
+        if (code.contains("Quota") || code.contains("StorageFull") || response.statusCode() == INSUFFICIENT_STORAGE) {
             return new RemoteStorageException(
                     ExitCode.NO_ROOM,
                     "there is no space left in bucket " + address.bucket() + " (" + code + ")",
                     "raise its quota, or free some space: raftkvctl backup prune",
-                    answer);
+                    response);
         }
-        boolean locks = access == S3Action.LOCK || access == S3Action.SEE_LOCKS;
-        if (locks && (code.equals("InvalidRequest") || answer.statusCode() == NOT_IMPLEMENTED)) {
+        boolean locks = s3Action == S3Action.LOCK || s3Action == S3Action.SEE_LOCKS;
+        if (locks && (code.equals("InvalidRequest") || response.statusCode() == NOT_IMPLEMENTED)) {
             return new RemoteStorageException(
                     ExitCode.REFUSED,
                     "bucket " + address.bucket() + " does not have Object Lock enabled",
                     "create a bucket with Object Lock: aws s3api create-bucket --bucket NAME"
                             + " --object-lock-enabled-for-bucket; or omit --lock-for",
-                    answer);
+                    response);
         }
         return switch (code) {
             case "NoSuchBucket" ->
@@ -80,33 +82,33 @@ final class S3ErrorTranslator {
                         ExitCode.NOT_FOUND,
                         "there is no bucket '" + address.bucket() + "' at " + endpoint(),
                         "create the bucket (aws s3 mb s3://" + address.bucket() + "), or correct the address",
-                        answer);
+                        response);
             case "InvalidAccessKeyId" ->
                 new RemoteStorageException(
                         ExitCode.ACCESS_DENIED,
                         endpoint() + " does not recognize the access key",
                         "the key may have been deleted or belong to another object store: check"
                                 + " AWS_ACCESS_KEY_ID or the profile",
-                        answer);
+                        response);
             case "SignatureDoesNotMatch" ->
                 new RemoteStorageException(
                         ExitCode.ACCESS_DENIED,
                         "the secret key does not match the access key",
                         "check AWS_SECRET_ACCESS_KEY or the profile",
-                        answer);
-            case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" -> expired(answer);
+                        response);
+            case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" -> expired(response);
             case "RequestTimeTooSkewed" ->
                 new RemoteStorageException(
                         ExitCode.REFUSED,
                         "this machine's clock differs too much from the clock of " + endpoint(),
                         "set the clock: timedatectl set-ntp true",
-                        answer);
-            default -> other(answer, access, code, words);
+                        response);
+            default -> otherError(response, s3Action, code, message);
         };
     }
 
-    private static Optional<String> region(Optional<AwsErrorDetails> details, String words) {
-        Matcher expected = REGION.matcher(words);
+    private static Optional<String> region(Optional<AwsErrorDetails> details, String message) {
+        Matcher expected = REGION.matcher(message);
         return expected.find()
                 ? Optional.of(expected.group(1))
                 : details.map(AwsErrorDetails::sdkHttpResponse)
@@ -121,58 +123,63 @@ final class S3ErrorTranslator {
                 problem);
     }
 
-    private RemoteStorageException other(AwsServiceException answer, S3Action access, String code, String words) {
-        if (answer.statusCode() == DENIED) {
-            return denied(answer, access, code, words);
+    private RemoteStorageException otherError(
+            AwsServiceException response, S3Action s3Action, String code, String message) {
+        if (response.statusCode() == DENIED) {
+            return denied(response, s3Action, code, message);
         }
-        if (answer.statusCode() >= SERVER_ERROR) {
+        if (response.statusCode() >= SERVER_ERROR) {
             return new RemoteStorageException(
                     ExitCode.FAILURE,
-                    endpoint() + " returned a server error: HTTP " + answer.statusCode() + " " + code,
+                    endpoint() + " returned a server error: HTTP " + response.statusCode() + " " + code,
                     "try again later",
-                    answer);
+                    response);
         }
         return code.isEmpty()
-                ? notS3(answer)
+                ? notS3(response)
                 : new RemoteStorageException(
-                        ExitCode.FAILURE, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
+                        ExitCode.FAILURE,
+                        endpoint() + " rejected the request: " + code + ": " + message,
+                        null,
+                        response);
     }
 
     /** Rights are the usual reason, but not the only one. */
-    private RemoteStorageException denied(AwsServiceException answer, S3Action access, String code, String words) {
-        String tried = "the credentials lack permission to " + access.words + " " + address.url();
+    private RemoteStorageException denied(
+            AwsServiceException response, S3Action s3Action, String code, String message) {
+        String summary = "the credentials lack permission to " + s3Action.description + " " + address.url();
         if (code.equals("InvalidObjectState")) {
             return new RemoteStorageException(
-                    access.denied,
+                    s3Action.denied,
                     "an object in " + address.url() + " is in cold storage, where it cannot be read",
                     "restore the backup's objects first (aws s3api restore-object), and disable the"
                             + " lifecycle rule that moves them to cold storage",
-                    answer);
+                    response);
         }
-        if (words.contains("kms:")) {
+        if (message.contains("kms:")) {
             return new RemoteStorageException(
-                    access.denied,
-                    "the credentials lack permission to use the bucket's encryption key: " + words,
+                    s3Action.denied,
+                    "the credentials lack permission to use the bucket's encryption key: " + message,
                     "allow kms:GenerateDataKey and kms:Decrypt for this key",
-                    answer);
+                    response);
         }
-        if (words.contains("explicit deny")) {
+        if (message.contains("explicit deny")) {
             return new RemoteStorageException(
-                    access.denied,
-                    tried + ": " + words,
+                    s3Action.denied,
+                    summary + ": " + message,
                     "find the Deny rule, which is often in the bucket policy; if the rule requires an"
                             + " encryption header, configure that encryption as the bucket's default",
-                    answer);
+                    response);
         }
         if (!code.isEmpty() && !code.equals("AccessDenied") && !code.equals(String.valueOf(DENIED))) {
             return new RemoteStorageException(
-                    access.denied, endpoint() + " rejected the request: " + code + ": " + words, null, answer);
+                    s3Action.denied, endpoint() + " rejected the request: " + code + ": " + message, null, response);
         }
         return new RemoteStorageException(
-                access.denied,
-                tried,
-                "allow " + access.permission + "; for the full policy: raftkvctl runbook show repository",
-                answer);
+                s3Action.denied,
+                summary,
+                "allow " + s3Action.permission + "; for the full policy: raftkvctl runbook show repository",
+                response);
     }
 
     /** A web page, mostly that of the store's console. */
@@ -184,12 +191,12 @@ final class S3ErrorTranslator {
                 problem);
     }
 
-    private RemoteStorageException unanswered(SdkException problem) {
-        String words = String.valueOf(problem.getMessage());
-        if (words.contains("expired")) {
+    private RemoteStorageException clientError(SdkException problem) {
+        String message = String.valueOf(problem.getMessage());
+        if (message.contains("expired")) {
             return expired(problem);
         }
-        if (words.contains("credentials")) {
+        if (message.contains("credentials")) {
             return new RemoteStorageException(
                     ExitCode.ACCESS_DENIED,
                     "no S3 credentials were found",
@@ -204,10 +211,10 @@ final class S3ErrorTranslator {
                     "check the network and proxies",
                     problem);
         }
-        if (words.contains("unmarshall") || words.contains("parse")) {
+        if (message.contains("unmarshall") || message.contains("parse")) {
             return notS3(problem);
         }
-        return unreached(problem, cause(problem));
+        return connectionError(problem, cause(problem));
     }
 
     /** The innermost one: the SDK wraps it several times. */
@@ -219,7 +226,7 @@ final class S3ErrorTranslator {
         return cause;
     }
 
-    private RemoteStorageException unreached(SdkException problem, Throwable cause) {
+    private RemoteStorageException connectionError(SdkException problem, Throwable cause) {
         if (cause instanceof UnknownHostException) {
             return new RemoteStorageException(
                     ExitCode.FAILURE,
@@ -242,10 +249,10 @@ final class S3ErrorTranslator {
                     "if the server does not use TLS, specify endpoint=http://HOST:PORT",
                     problem);
         }
-        String happened = cause instanceof ConnectException ? "is unreachable" : "sent an incomplete response";
+        String symptom = cause instanceof ConnectException ? "is unreachable" : "sent an incomplete response";
         return new RemoteStorageException(
                 ExitCode.FAILURE,
-                endpoint() + " " + happened + ": " + cause.getMessage(),
+                endpoint() + " " + symptom + ": " + cause.getMessage(),
                 "check the address and the network, then run the command again",
                 problem);
     }

@@ -40,17 +40,17 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 public final class S3Storage implements RepositoryStorage {
     private static final String UUID_PATTERN = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
     private static final Pattern OWNED = Pattern.compile("(.+)\\.(" + UUID_PATTERN + ")");
-    private static final Pattern SIGN = Pattern.compile("\\.((.+)\\." + UUID_PATTERN + ")\\.(claim|gone)\\.new");
+    private static final Pattern MARKER = Pattern.compile("\\.((.+)\\." + UUID_PATTERN + ")\\.(claim|gone)\\.new");
     private static final Pattern UNIQUE = Pattern.compile(".*" + UUID_PATTERN + ".*");
     private static final String CLAIM = "claim";
-    private static final String GONE = "gone";
+    private static final String REVOKED = "gone";
 
     /** Nobody takes longer between a claim and the file. */
-    private static final Duration CLAIM_MAX = Duration.ofMinutes(5);
+    private static final Duration CLAIM_TTL = Duration.ofMinutes(5);
     /** From then on, signs are listed as the temporary files that they are, and the next backup removes them. */
-    private static final Duration SIGN_MAX = Duration.ofDays(1);
+    private static final Duration MARKER_TTL = Duration.ofDays(1);
 
-    private static final int CLAIMS_MAX = 6;
+    private static final int MAX_CLAIM_ATTEMPTS = 6;
     private static final long BACK_OFF_MILLIS = 150;
     private static final String INCOMING = "incoming/";
 
@@ -60,12 +60,12 @@ public final class S3Storage implements RepositoryStorage {
     private final ArchiveTransfer transfer;
     private final LocalArchiveCache copies;
     /** Keys of the files that were created here, by name. */
-    private final Map<String, String> owned = new ConcurrentHashMap<>();
+    private final Map<String, String> ownedKeys = new ConcurrentHashMap<>();
     /** Keys of the files that others created, as a list showed them last. */
-    private final Map<String, String> seen = new ConcurrentHashMap<>();
+    private final Map<String, String> listedKeys = new ConcurrentHashMap<>();
 
     private final Map<String, PendingUpload> uploads = new ConcurrentHashMap<>();
-    private final SmallObjectCache small;
+    private final SmallObjectCache objectCache;
 
     S3Storage(S3Client client, S3Address address, String location, LocalArchiveCache copies) {
         this.address = address;
@@ -73,7 +73,7 @@ public final class S3Storage implements RepositoryStorage {
         this.bucket = new Bucket(client, address);
         this.transfer = new ArchiveTransfer(bucket);
         this.copies = copies;
-        this.small = new SmallObjectCache(bucket);
+        this.objectCache = new SmallObjectCache(bucket);
     }
 
     /**
@@ -95,7 +95,7 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     @Override
-    public String whereabouts(String archive) {
+    public String displayLocation(String archive) {
         return address.url() + archive;
     }
 
@@ -112,7 +112,7 @@ public final class S3Storage implements RepositoryStorage {
     private final class DirectoryListing {
         private final String name;
         private final List<S3Object> files = new ArrayList<>();
-        private final List<S3Object> signs = new ArrayList<>();
+        private final List<S3Object> markers = new ArrayList<>();
         private final List<String> folders;
 
         DirectoryListing(String directory) throws IOException {
@@ -122,32 +122,32 @@ public final class S3Storage implements RepositoryStorage {
             for (S3Object object : listing.objects()) {
                 // Web consoles make an empty object for a folder.
                 if (!object.key().equals(key(name))) {
-                    (SIGN.matcher(nameIn(object.key())).matches() ? signs : files).add(object);
+                    (MARKER.matcher(relativeName(object.key())).matches() ? markers : files).add(object);
                 }
             }
-            files.removeIf(file -> hasSign(file.key(), GONE));
+            files.removeIf(file -> hasMarker(file.key(), REVOKED));
         }
 
         /** The directory that a file is in. */
-        static String of(String file) {
+        static String parentOf(String file) {
             return file.substring(0, file.lastIndexOf('/') + 1);
         }
 
-        private String nameIn(String key) {
+        private String relativeName(String key) {
             return key.substring(key(name).length());
         }
 
         /** The name that it was created with. */
         String fileName(S3Object file) {
-            Matcher matcher = OWNED.matcher(nameIn(file.key()));
-            return matcher.matches() ? matcher.group(1) : nameIn(file.key());
+            Matcher matcher = OWNED.matcher(relativeName(file.key()));
+            return matcher.matches() ? matcher.group(1) : relativeName(file.key());
         }
 
-        boolean hasSign(String key, String kind) {
-            return signs.stream().anyMatch(sign -> sign.key().equals(sign(key, kind)));
+        boolean hasMarker(String key, String kind) {
+            return markers.stream().anyMatch(marker -> marker.key().equals(marker(key, kind)));
         }
 
-        List<S3Object> called(String file) {
+        List<S3Object> filesNamed(String file) {
             return files.stream()
                     .filter(object -> (name + fileName(object)).equals(file))
                     .toList();
@@ -158,24 +158,26 @@ public final class S3Storage implements RepositoryStorage {
         }
 
         /** Whether somebody else wants this name, too. */
-        boolean isClaimedBesides(String file, String ownClaim) {
-            Instant now = signs.stream()
-                    .filter(sign -> sign.key().equals(ownClaim))
+        boolean isClaimedByOther(String file, String ownClaim) {
+            Instant now = markers.stream()
+                    .filter(marker -> marker.key().equals(ownClaim))
                     .map(S3Object::lastModified)
                     .findFirst()
                     .orElse(Instant.EPOCH);
-            return signs.stream().filter(sign -> !sign.key().equals(ownClaim)).anyMatch(sign -> {
-                Matcher matcher = SIGN.matcher(nameIn(sign.key()));
-                return matcher.matches()
-                        && matcher.group(3).equals(CLAIM)
-                        && (name + matcher.group(2)).equals(file)
-                        && sign.lastModified().plus(CLAIM_MAX).isAfter(now);
-            });
+            return markers.stream()
+                    .filter(marker -> !marker.key().equals(ownClaim))
+                    .anyMatch(marker -> {
+                        Matcher matcher = MARKER.matcher(relativeName(marker.key()));
+                        return matcher.matches()
+                                && matcher.group(3).equals(CLAIM)
+                                && (name + matcher.group(2)).equals(file)
+                                && marker.lastModified().plus(CLAIM_TTL).isAfter(now);
+                    });
         }
     }
 
     /** The key of what is said about another object. */
-    private static String sign(String key, String kind) {
+    private static String marker(String key, String kind) {
         int name = key.lastIndexOf('/') + 1;
         return key.substring(0, name) + "." + key.substring(name) + "." + kind + ".new";
     }
@@ -186,17 +188,17 @@ public final class S3Storage implements RepositoryStorage {
         List<StorageItem> items = new ArrayList<>();
         for (S3Object file : now.files) {
             String name = now.fileName(file);
-            seen.put(now.name + name, file.key());
+            listedKeys.put(now.name + name, file.key());
             items.add(new StorageItem(name, false, file.size(), file.lastModified()));
         }
-        Instant old = Instant.now().minus(SIGN_MAX);
-        for (S3Object sign : now.signs) {
-            if (sign.lastModified().isBefore(old)) {
-                items.add(new StorageItem(now.nameIn(sign.key()), false, sign.size(), sign.lastModified()));
+        Instant cutoff = Instant.now().minus(MARKER_TTL);
+        for (S3Object marker : now.markers) {
+            if (marker.lastModified().isBefore(cutoff)) {
+                items.add(new StorageItem(now.relativeName(marker.key()), false, marker.size(), marker.lastModified()));
             }
         }
         for (String folder : now.folders) {
-            String name = now.nameIn(folder);
+            String name = now.relativeName(folder);
             items.add(new StorageItem(name.substring(0, name.length() - 1), true, 0, Instant.EPOCH));
         }
         items.sort(Comparator.comparing(StorageItem::name));
@@ -205,18 +207,20 @@ public final class S3Storage implements RepositoryStorage {
 
     @Override
     public Optional<byte[]> read(String name) throws IOException {
-        Optional<byte[]> content = bucket.read(seen.getOrDefault(name, key(name)));
+        Optional<byte[]> content = bucket.read(listedKeys.getOrDefault(name, key(name)));
         if (content.isPresent()) {
             return content;
         }
-        List<S3Object> there = new DirectoryListing(DirectoryListing.of(name)).called(name);
-        return there.isEmpty() ? Optional.empty() : bucket.read(there.get(0).key());
+        List<S3Object> existing = new DirectoryListing(DirectoryListing.parentOf(name)).filesNamed(name);
+        return existing.isEmpty()
+                ? Optional.empty()
+                : bucket.read(existing.get(0).key());
     }
 
     @Override
     public Map<String, byte[]> readAll(String directory, Predicate<String> wanted) throws IOException {
         DirectoryListing now = new DirectoryListing(directory);
-        return small.read(
+        return objectCache.read(
                 now.files.stream()
                         .filter(file -> wanted.test(now.fileName(file)))
                         .toList(),
@@ -233,19 +237,19 @@ public final class S3Storage implements RepositoryStorage {
         String key = key(name) + "." + UUID.randomUUID();
         if (UNIQUE.matcher(name).matches()) { // nobody else can want it
             bucket.put(key, content);
-            owned.put(name, key);
+            ownedKeys.put(name, key);
             return true;
         }
-        String claim = sign(key, CLAIM);
-        for (int attempt = 1; attempt <= CLAIMS_MAX; attempt++) {
+        String claim = marker(key, CLAIM);
+        for (int attempt = 1; attempt <= MAX_CLAIM_ATTEMPTS; attempt++) {
             bucket.put(claim, new byte[0]);
             try {
-                DirectoryListing now = new DirectoryListing(DirectoryListing.of(name));
-                if (!now.called(name).isEmpty()) {
+                DirectoryListing now = new DirectoryListing(DirectoryListing.parentOf(name));
+                if (!now.filesNamed(name).isEmpty()) {
                     return false;
                 }
-                if (!now.isClaimedBesides(name, claim)) {
-                    return createAlone(name, key, content);
+                if (!now.isClaimedByOther(name, claim)) {
+                    return createExclusively(name, key, content);
                 }
             } finally {
                 bucket.delete(claim);
@@ -256,13 +260,16 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     /** Looks once more: whoever was stopped since the claim may find the name given to another one. */
-    private boolean createAlone(String name, String key, byte[] content) throws IOException {
+    private boolean createExclusively(String name, String key, byte[] content) throws IOException {
         bucket.put(key, content);
-        if (new DirectoryListing(DirectoryListing.of(name)).called(name).size() > 1) {
+        if (new DirectoryListing(DirectoryListing.parentOf(name))
+                        .filesNamed(name)
+                        .size()
+                > 1) {
             bucket.delete(key);
             return false;
         }
-        owned.put(name, key);
+        ownedKeys.put(name, key);
         return true;
     }
 
@@ -282,12 +289,12 @@ public final class S3Storage implements RepositoryStorage {
      */
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
-        String key = owned.get(name);
-        if (key == null || !new DirectoryListing(DirectoryListing.of(name)).has(key)) {
+        String key = ownedKeys.get(name);
+        if (key == null || !new DirectoryListing(DirectoryListing.parentOf(name)).has(key)) {
             return false;
         }
         bucket.put(key, content);
-        if (new DirectoryListing(DirectoryListing.of(name)).has(key)) {
+        if (new DirectoryListing(DirectoryListing.parentOf(name)).has(key)) {
             return true;
         }
         bucket.delete(key);
@@ -305,17 +312,17 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     private boolean remove(String name, boolean revoked) throws IOException {
-        DirectoryListing now = new DirectoryListing(DirectoryListing.of(name));
+        DirectoryListing now = new DirectoryListing(DirectoryListing.parentOf(name));
         List<String> keys =
-                new ArrayList<>(now.called(name).stream().map(S3Object::key).toList());
-        now.signs.stream().map(S3Object::key).filter(key(name)::equals).forEach(keys::add);
+                new ArrayList<>(now.filesNamed(name).stream().map(S3Object::key).toList());
+        now.markers.stream().map(S3Object::key).filter(key(name)::equals).forEach(keys::add);
         for (String key : keys) {
             if (revoked) {
-                bucket.put(sign(key, GONE), new byte[0]);
+                bucket.put(marker(key, REVOKED), new byte[0]);
             }
             bucket.delete(key);
         }
-        seen.remove(name);
+        listedKeys.remove(name);
         return !keys.isEmpty();
     }
 
@@ -325,14 +332,15 @@ public final class S3Storage implements RepositoryStorage {
     }
 
     @Override
-    public void deliver(String archive) throws IOException {
-        copies.send(archive, (file, progress) -> uploads.put(archive, transfer.send(key(archive), file, progress)));
+    public void uploadStaged(String archive) throws IOException {
+        copies.upload(
+                archive, (file, progress) -> uploads.put(archive, transfer.uploadParts(key(archive), file, progress)));
     }
 
     @Override
     public void publish(String archive) throws IOException {
         if (bucket.find(key(archive)).isPresent()) {
-            throw new FileAlreadyExistsException(whereabouts(archive));
+            throw new FileAlreadyExistsException(displayLocation(archive));
         }
         transfer.complete(uploads.get(archive), copies.staged(archive));
         uploads.remove(archive);
@@ -345,10 +353,10 @@ public final class S3Storage implements RepositoryStorage {
     @Override
     public void discard(String archive) throws IOException {
         copies.release(archive);
-        PendingUpload own = uploads.remove(archive);
+        PendingUpload upload = uploads.remove(archive);
         try {
-            if (own != null) {
-                transfer.abort(own.key(), own.id());
+            if (upload != null) {
+                transfer.abort(upload.key(), upload.id());
             } else if (bucket.find(key(archive)).isEmpty()) {
                 transfer.abortAll(key(archive));
             }
@@ -357,10 +365,10 @@ public final class S3Storage implements RepositoryStorage {
                 throw e;
             }
         }
-        for (S3Object left : bucket.list(key(INCOMING + archive)).objects()) {
-            String rest = left.key().substring(key(INCOMING + archive).length());
+        for (S3Object leftover : bucket.list(key(INCOMING + archive)).objects()) {
+            String rest = leftover.key().substring(key(INCOMING + archive).length());
             if (rest.isEmpty() || rest.startsWith(".")) {
-                bucket.delete(left.key());
+                bucket.delete(leftover.key());
             }
         }
     }
@@ -368,18 +376,18 @@ public final class S3Storage implements RepositoryStorage {
     /** A file that does not exist if there is no such archive. */
     @Override
     public Path file(String archive) throws IOException {
-        Optional<S3Object> there = bucket.find(key(archive));
-        return there.isEmpty()
+        Optional<S3Object> existing = bucket.find(key(archive));
+        return existing.isEmpty()
                 ? copies.staged(archive)
                 : copies.fetch(
                         archive,
-                        there.get().size(),
+                        existing.get().size(),
                         (file, progress) ->
-                                transfer.fetch(key(archive), there.get().size(), file, progress));
+                                transfer.download(key(archive), existing.get().size(), file, progress));
     }
 
     @Override
-    public Path place(String archive) throws IOException {
+    public Path localPath(String archive) throws IOException {
         return copies.staged(archive);
     }
 

@@ -19,10 +19,10 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * hundred entries would take seconds each time that a command looks into it.
  */
 final class SmallObjectCache {
-    private static final int AT_ONCE = 16;
+    private static final int PARALLELISM = 16;
 
     private final Bucket bucket;
-    private final Map<String, CachedObject> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedObject> cache = new ConcurrentHashMap<>();
 
     SmallObjectCache(Bucket bucket) {
         this.bucket = bucket;
@@ -32,52 +32,53 @@ final class SmallObjectCache {
 
     /** @param listed just now; those that are gone since are left out */
     Map<String, byte[]> read(List<S3Object> listed, Function<S3Object, String> name) throws IOException {
-        List<S3Object> unknown = listed.stream().filter(each -> !isKnown(each)).toList();
-        if (!unknown.isEmpty()) {
-            fetch(unknown);
+        List<S3Object> uncached =
+                listed.stream().filter(each -> !isCached(each)).toList();
+        if (!uncached.isEmpty()) {
+            fetch(uncached);
         }
         Map<String, byte[]> contents = new TreeMap<>();
         for (S3Object each : listed) {
-            if (isKnown(each)) {
-                contents.put(name.apply(each), known.get(each.key()).content());
+            if (isCached(each)) {
+                contents.put(name.apply(each), cache.get(each.key()).content());
             }
         }
         return contents;
     }
 
-    private boolean isKnown(S3Object object) {
-        CachedObject before = known.get(object.key());
-        return before != null && before.eTag().equals(object.eTag());
+    private boolean isCached(S3Object object) {
+        CachedObject cached = cache.get(object.key());
+        return cached != null && cached.eTag().equals(object.eTag());
     }
 
     private void fetch(List<S3Object> objects) throws IOException {
-        List<Optional<byte[]>> contents = manyAtOnce(objects, object -> bucket.read(object.key()));
+        List<Optional<byte[]>> contents = mapInParallel(objects, object -> bucket.read(object.key()));
         for (int i = 0; i < objects.size(); i++) {
             S3Object object = objects.get(i);
             contents.get(i)
                     .ifPresentOrElse(
-                            content -> known.put(object.key(), new CachedObject(object.eTag(), content)),
-                            () -> known.remove(object.key()));
+                            content -> cache.put(object.key(), new CachedObject(object.eTag(), content)),
+                            () -> cache.remove(object.key()));
         }
     }
 
     interface Request<T, R> {
-        R send(T about) throws IOException;
+        R send(T object) throws IOException;
     }
 
     /** @return the answers, in the same order */
-    static <T, R> List<R> manyAtOnce(Collection<T> objects, Request<T, R> request) throws IOException {
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+    static <T, R> List<R> mapInParallel(Collection<T> objects, Request<T, R> request) throws IOException {
+        ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM);
         try {
             List<Future<R>> pending = new ArrayList<>();
             for (T object : objects) {
                 pending.add(threads.submit(() -> request.send(object)));
             }
-            List<R> answers = new ArrayList<>();
+            List<R> results = new ArrayList<>();
             for (Future<R> each : pending) {
-                answers.add(ArchiveTransfer.result(each));
+                results.add(ArchiveTransfer.await(each));
             }
-            return answers;
+            return results;
         } finally {
             threads.shutdownNow();
         }

@@ -6,9 +6,9 @@ import java.nio.channels.FileChannel;
 
 /** Takes the file from its beginning to its end. */
 interface DownloadSink {
-    DownloadSink NOWHERE = (offset, piece) -> {};
+    DownloadSink DISCARD = (offset, piece) -> {};
 
-    void take(long offset, ByteBuffer piece) throws IOException;
+    void accept(long offset, ByteBuffer piece) throws IOException;
 
     static DownloadSink of(FileChannel file) {
         return (offset, piece) -> {

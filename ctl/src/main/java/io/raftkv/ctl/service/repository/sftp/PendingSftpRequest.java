@@ -7,6 +7,6 @@ import java.util.concurrent.CompletableFuture;
 record PendingSftpRequest(CompletableFuture<SftpReply> reply, boolean forcing) {
     /** Waits for the reply; one comes, or the connection is given up. */
     SftpReply await() throws IOException {
-        return SftpSession.awaited(reply);
+        return SftpSession.awaitResult(reply);
     }
 }

@@ -21,7 +21,7 @@ record SftpAttributes(long sizeBytes, int mode, long modifiedSeconds) {
     }
 
     /** Empty where something is missing. */
-    static Optional<SftpAttributes> in(ByteBuffer body) {
+    static Optional<SftpAttributes> parse(ByteBuffer body) {
         int flags = body.getInt();
         long size = (flags & 0x1) != 0 ? body.getLong() : -1;
         if ((flags & 0x2) != 0) {

@@ -33,7 +33,7 @@ final class SftpClient {
     private static final int TRUNCATE = 0x10;
     private static final int EXCLUSIVE = 0x20;
 
-    private static final String FORCE = "fsync@openssh.com";
+    private static final String FSYNC = "fsync@openssh.com";
     private static final String LINK = "hardlink@openssh.com";
     private static final String REPLACE = "posix-rename@openssh.com";
     private static final String SPACE = "statvfs@openssh.com";
@@ -60,7 +60,7 @@ final class SftpClient {
         return session.isLost();
     }
 
-    private static SftpReply good(SftpReply reply) throws IOException {
+    private static SftpReply requireSuccess(SftpReply reply) throws IOException {
         if (reply.type() == STATUS) {
             int code = reply.body().getInt();
             if (code != 0) {
@@ -71,33 +71,33 @@ final class SftpClient {
     }
 
     /** Waits for the end of a request, and throws if it failed. */
-    static void confirm(PendingSftpRequest request) throws IOException {
-        good(request.await());
+    static void awaitSuccess(PendingSftpRequest request) throws IOException {
+        requireSuccess(request.await());
     }
 
-    private SftpReply ask(int type, SftpRequestFields fields) throws IOException {
-        return good(session.send(type, fields).await());
+    private SftpReply request(int type, SftpRequestFields fields) throws IOException {
+        return requireSuccess(session.send(type, fields).await());
     }
 
     private SftpRequestFields extended(String name) {
-        return new SftpRequestFields().text(name);
+        return new SftpRequestFields().putString(name);
     }
 
-    private boolean offers(String extension) throws IOException {
+    private boolean supports(String extension) throws IOException {
         return session.extensions().containsKey(extension);
     }
 
     /** Whether the server tells when what it took is on its disk. */
-    boolean canForce() throws IOException {
-        return offers(FORCE);
+    boolean supportsFsync() throws IOException {
+        return supports(FSYNC);
     }
 
     /** How much to read or write with one request. */
     synchronized int blockBytes() throws IOException {
         if (blockBytes == 0) {
             blockBytes = BLOCK_BYTES;
-            if (offers(LIMITS)) {
-                ByteBuffer limits = ask(EXTENDED, extended(LIMITS)).body();
+            if (supports(LIMITS)) {
+                ByteBuffer limits = request(EXTENDED, extended(LIMITS)).body();
                 limits.getLong(); // whole packets
                 long smaller = Math.min(limits.getLong(), limits.getLong());
                 blockBytes = (int) Math.max(BLOCK_BYTES, Math.min(smaller, BLOCK_BYTES_MAX));
@@ -107,10 +107,10 @@ final class SftpClient {
     }
 
     Optional<SftpDiskSpace> space(String path) throws IOException {
-        if (!offers(SPACE)) {
+        if (!supports(SPACE)) {
             return Optional.empty();
         }
-        ByteBuffer body = ask(EXTENDED, extended(SPACE).text(path)).body();
+        ByteBuffer body = request(EXTENDED, extended(SPACE).putString(path)).body();
         body.getLong(); // the preferred block
         long unit = body.getLong();
         body.getLong();
@@ -126,8 +126,8 @@ final class SftpClient {
     /** Of the file itself, not of what a link leads to; empty when there is none. */
     Optional<SftpAttributes> attributes(String path) throws IOException {
         try {
-            return SftpAttributes.in(
-                    ask(LSTAT, new SftpRequestFields().text(path)).body());
+            return SftpAttributes.parse(
+                    request(LSTAT, new SftpRequestFields().putString(path)).body());
         } catch (SftpException e) {
             if (e.isMissing()) {
                 return Optional.empty();
@@ -137,33 +137,33 @@ final class SftpClient {
     }
 
     private SftpRequestFields opening(String path, int flags) {
-        SftpRequestFields fields = new SftpRequestFields().text(path).number(flags);
-        return (flags & CREATE) == 0 ? fields.number(0) : fields.number(0x4).number(PRIVATE_FILE);
+        SftpRequestFields fields = new SftpRequestFields().putString(path).putInt(flags);
+        return (flags & CREATE) == 0 ? fields.putInt(0) : fields.putInt(0x4).putInt(PRIVATE_FILE);
     }
 
     private SftpHandle open(String path, int flags) throws IOException {
-        return new SftpHandle(ask(OPEN, opening(path, flags)).bytes());
+        return new SftpHandle(request(OPEN, opening(path, flags)).bytes());
     }
 
     SftpHandle openForReading(String path) throws IOException {
         return open(path, FOR_READING);
     }
 
-    /** @param anew whether what is in it goes */
-    SftpHandle openForWriting(String path, boolean anew) throws IOException {
-        return open(path, FOR_WRITING | CREATE | (anew ? TRUNCATE : 0));
+    /** @param truncate whether what is in it goes */
+    SftpHandle openForWriting(String path, boolean truncate) throws IOException {
+        return open(path, FOR_WRITING | CREATE | (truncate ? TRUNCATE : 0));
     }
 
     PendingSftpRequest write(SftpHandle handle, long offset, byte[] block, int length) {
         SftpRequestFields head =
-                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length);
+                new SftpRequestFields().bytes(handle.bytes()).putLong(offset).putInt(length);
         return session.send(WRITE, head, block, length);
     }
 
     PendingSftpRequest read(SftpHandle handle, long offset, int length) {
         return session.send(
                 READ,
-                new SftpRequestFields().bytes(handle.bytes()).large(offset).number(length));
+                new SftpRequestFields().bytes(handle.bytes()).putLong(offset).putInt(length));
     }
 
     /** What a request of {@link #read} brought; empty at the end of the file. */
@@ -184,9 +184,9 @@ final class SftpClient {
      * After this, a crash of the server takes nothing away of what it has taken. If it cannot promise that, it is only
      * asked for a sign of life.
      */
-    PendingSftpRequest force(SftpHandle handle) throws IOException {
-        return canForce()
-                ? session.sendForcing(EXTENDED, extended(FORCE).bytes(handle.bytes()))
+    PendingSftpRequest fsync(SftpHandle handle) throws IOException {
+        return supportsFsync()
+                ? session.sendFsync(EXTENDED, extended(FSYNC).bytes(handle.bytes()))
                 : session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
     }
 
@@ -194,24 +194,24 @@ final class SftpClient {
         return session.send(CLOSE, new SftpRequestFields().bytes(handle.bytes()));
     }
 
-    private void fill(SftpHandle handle, byte[] content) throws IOException {
+    private void writeAndClose(SftpHandle handle, byte[] content) throws IOException {
         PendingSftpRequest written = write(handle, 0, content, content.length);
-        PendingSftpRequest forced = force(handle);
+        PendingSftpRequest synced = fsync(handle);
         PendingSftpRequest closed = close(handle);
-        confirm(written);
-        confirm(forced);
-        confirm(closed);
+        awaitSuccess(written);
+        awaitSuccess(synced);
+        awaitSuccess(closed);
     }
 
     /** A small file, which must not exist. */
     void create(String path, byte[] content) throws IOException {
-        fill(open(path, FOR_WRITING | CREATE | EXCLUSIVE), content);
+        writeAndClose(open(path, FOR_WRITING | CREATE | EXCLUSIVE), content);
     }
 
     /** @return false when there is no such file */
     boolean overwrite(String path, byte[] content) throws IOException {
         try {
-            fill(open(path, FOR_WRITING), content);
+            writeAndClose(open(path, FOR_WRITING), content);
             return true;
         } catch (SftpException e) {
             if (e.isMissing()) {
@@ -225,42 +225,44 @@ final class SftpClient {
     Map<String, byte[]> read(List<String> paths, int bytesMax) throws IOException {
         Map<String, byte[]> contents = new HashMap<>();
         for (int from = 0; from < paths.size(); from += HANDLES_MAX) {
-            readAtOnce(paths.subList(from, Math.min(from + HANDLES_MAX, paths.size())), bytesMax, contents);
+            readBatch(paths.subList(from, Math.min(from + HANDLES_MAX, paths.size())), bytesMax, contents);
         }
         return contents;
     }
 
     private record OpenFile(String path, SftpHandle handle, PendingSftpRequest attributes, PendingSftpRequest start) {}
 
-    private void readAtOnce(List<String> paths, int bytesMax, Map<String, byte[]> contents) throws IOException {
+    private void readBatch(List<String> paths, int bytesMax, Map<String, byte[]> contents) throws IOException {
         List<PendingSftpRequest> opening = paths.stream()
                 .map(path -> session.send(OPEN, opening(path, FOR_READING)))
                 .toList();
         List<OpenFile> opened = new ArrayList<>();
-        SftpException refused = null;
+        SftpException failure = null;
         for (int i = 0; i < paths.size(); i++) {
             try {
-                SftpHandle handle = new SftpHandle(good(opening.get(i).await()).bytes());
+                SftpHandle handle =
+                        new SftpHandle(requireSuccess(opening.get(i).await()).bytes());
                 PendingSftpRequest attributes = session.send(FSTAT, new SftpRequestFields().bytes(handle.bytes()));
                 opened.add(new OpenFile(paths.get(i), handle, attributes, read(handle, 0, BLOCK_BYTES)));
             } catch (SftpException e) {
-                refused = e.isMissing() ? refused : e;
+                failure = e.isMissing() ? failure : e;
             }
         }
         try {
             for (OpenFile each : opened) {
-                contents.put(each.path(), whole(each, bytesMax));
+                contents.put(each.path(), readFully(each, bytesMax));
             }
         } finally {
             opened.forEach(each -> close(each.handle()));
         }
-        if (refused != null) {
-            throw refused;
+        if (failure != null) {
+            throw failure;
         }
     }
 
-    private byte[] whole(OpenFile file, int bytesMax) throws IOException {
-        long size = SftpAttributes.in(good(file.attributes().await()).body())
+    private byte[] readFully(OpenFile file, int bytesMax) throws IOException {
+        long size = SftpAttributes.parse(
+                        requireSuccess(file.attributes().await()).body())
                 .map(SftpAttributes::sizeBytes)
                 .orElse(0L);
         if (size > bytesMax) {
@@ -277,40 +279,42 @@ final class SftpClient {
 
     /** What is in a directory, by name. */
     Map<String, SftpAttributes> list(String path) throws IOException {
-        SftpHandle handle =
-                new SftpHandle(ask(OPENDIR, new SftpRequestFields().text(path)).bytes());
-        Map<String, SftpAttributes> found = new HashMap<>();
-        List<String> bare = new ArrayList<>();
+        SftpHandle handle = new SftpHandle(
+                request(OPENDIR, new SftpRequestFields().putString(path)).bytes());
+        Map<String, SftpAttributes> entries = new HashMap<>();
+        List<String> withoutAttributes = new ArrayList<>();
         try {
             while (true) {
                 SftpReply reply = session.send(READDIR, new SftpRequestFields().bytes(handle.bytes()))
                         .await();
                 if (reply.type() == STATUS) {
                     if (reply.body().getInt(reply.body().position()) != 1) {
-                        good(reply);
+                        requireSuccess(reply);
                     }
                     break;
                 }
                 for (int left = reply.body().getInt(); left > 0; left--) {
                     String name = reply.text();
                     reply.bytes(); // the same as ls -l prints it
-                    SftpAttributes.in(reply.body()).ifPresentOrElse(its -> found.put(name, its), () -> bare.add(name));
+                    SftpAttributes.parse(reply.body())
+                            .ifPresentOrElse(
+                                    attributes -> entries.put(name, attributes), () -> withoutAttributes.add(name));
                 }
             }
         } finally {
             close(handle);
         }
-        for (String name : bare) {
-            attributes(path + "/" + name).ifPresent(its -> found.put(name, its));
+        for (String name : withoutAttributes) {
+            attributes(path + "/" + name).ifPresent(attributes -> entries.put(name, attributes));
         }
-        found.keySet().removeAll(List.of(".", ".."));
-        return found;
+        entries.keySet().removeAll(List.of(".", ".."));
+        return entries;
     }
 
     /** @return false when there was none */
     boolean remove(String path) throws IOException {
         try {
-            ask(REMOVE, new SftpRequestFields().text(path));
+            request(REMOVE, new SftpRequestFields().putString(path));
             return true;
         } catch (SftpException e) {
             if (e.isMissing()) {
@@ -321,52 +325,52 @@ final class SftpClient {
     }
 
     void makeDirectory(String path) throws IOException {
-        ask(MKDIR, new SftpRequestFields().text(path).number(0x4).number(PRIVATE_DIRECTORY));
+        request(MKDIR, new SftpRequestFields().putString(path).putInt(0x4).putInt(PRIVATE_DIRECTORY));
     }
 
     /** Whether a file can get a second name, which is how it gets one without taking it from another. */
-    boolean canLink() throws IOException {
-        return offers(LINK);
+    boolean supportsHardLinks() throws IOException {
+        return supports(LINK);
     }
 
-    void link(String path, String second) throws IOException {
-        ask(EXTENDED, extended(LINK).text(path).text(second));
+    void link(String path, String link) throws IOException {
+        request(EXTENDED, extended(LINK).putString(path).putString(link));
     }
 
     /** Fails if the new name is taken, as far as the server keeps to the protocol. */
     void rename(String from, String to) throws IOException {
-        ask(RENAME, new SftpRequestFields().text(from).text(to));
+        request(RENAME, new SftpRequestFields().putString(from).putString(to));
     }
 
     /** In place of what has the new name; without a moment in between, if the server can do that. */
     void replace(String from, String to) throws IOException {
-        if (offers(REPLACE)) {
-            ask(EXTENDED, extended(REPLACE).text(from).text(to));
+        if (supports(REPLACE)) {
+            request(EXTENDED, extended(REPLACE).putString(from).putString(to));
             return;
         }
         try {
             rename(from, to);
-        } catch (SftpException taken) {
+        } catch (SftpException targetExists) {
             remove(to);
             rename(from, to);
         }
     }
 
     /** Makes new, changed and removed names last, as far as the server can do that with directories. */
-    void forceDirectory(String path) throws IOException {
-        if (!canForce()) {
+    void fsyncDirectory(String path) throws IOException {
+        if (!supportsFsync()) {
             return;
         }
         SftpHandle handle;
         try {
             handle = openForReading(path);
-        } catch (SftpException notAFileThere) {
+        } catch (SftpException cannotOpenDirectory) {
             return;
         }
-        PendingSftpRequest forced = force(handle);
+        PendingSftpRequest synced = fsync(handle);
         close(handle);
         try {
-            confirm(forced);
+            awaitSuccess(synced);
         } catch (SftpException e) {
             if (!e.isUnsupported()) {
                 throw e;

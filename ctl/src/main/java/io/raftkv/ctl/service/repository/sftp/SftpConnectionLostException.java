@@ -17,11 +17,11 @@ final class SftpConnectionLostException extends IOException {
     }
 
     /** Whether another connection may bring what this one did not: it was cut, and nobody refused us. */
-    boolean isWorthAnother() {
+    boolean isRetryable() {
         return reason.problem() == HostProblem.HOST_UNREACHABLE;
     }
 
-    RemoteStorageException forPeople() {
+    RemoteStorageException toUserError() {
         return new RemoteStorageException(
                 reason.exitCode(), reason.getMessage(), reason.remedy().orElse(null), reason);
     }

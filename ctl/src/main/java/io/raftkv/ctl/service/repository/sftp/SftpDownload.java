@@ -24,15 +24,15 @@ final class SftpDownload extends SftpTransfer {
         SftpHandle handle = files.openForReading(from);
         try {
             int block = files.blockBytes();
-            Deque<PendingRead> underWay = new ArrayDeque<>();
-            long asked = doneBytes();
+            Deque<PendingRead> inFlight = new ArrayDeque<>();
+            long requestedBytes = doneBytes();
             while (doneBytes() < sizeBytes) {
-                while (asked < sizeBytes && underWay.size() < UNDER_WAY_BYTES_MAX / block) {
-                    int length = (int) Math.min(block, sizeBytes - asked);
-                    underWay.add(new PendingRead(files.read(handle, asked, length), asked, length));
-                    asked += length;
+                while (requestedBytes < sizeBytes && inFlight.size() < IN_FLIGHT_BYTES_MAX / block) {
+                    int length = (int) Math.min(block, sizeBytes - requestedBytes);
+                    inFlight.add(new PendingRead(files.read(handle, requestedBytes, length), requestedBytes, length));
+                    requestedBytes += length;
                 }
-                take(files, handle, underWay.remove());
+                receive(files, handle, inFlight.remove());
             }
         } finally {
             files.close(handle);
@@ -40,10 +40,10 @@ final class SftpDownload extends SftpTransfer {
     }
 
     /** A server may bring less than it was asked for. */
-    private void take(SftpClient files, SftpHandle handle, PendingRead piece) throws IOException {
-        ByteBuffer content = SftpClient.content(piece.reply());
-        long offset = piece.offset();
-        long end = offset + piece.length();
+    private void receive(SftpClient files, SftpHandle handle, PendingRead pendingRead) throws IOException {
+        ByteBuffer content = SftpClient.content(pendingRead.reply());
+        long offset = pendingRead.offset();
+        long end = offset + pendingRead.length();
         while (offset < end) {
             int length = content.remaining();
             if (length == 0) {
@@ -51,9 +51,9 @@ final class SftpDownload extends SftpTransfer {
                         from, null, "the file is truncated after " + offset + " of " + sizeBytes + " bytes");
             }
             digest(offset, content.array(), content.arrayOffset() + content.position(), length);
-            to.take(offset, content);
+            to.accept(offset, content);
             offset += length;
-            arrived(length);
+            advance(length);
             if (offset < end) {
                 content = SftpClient.content(files.read(handle, offset, (int) (end - offset)));
             }

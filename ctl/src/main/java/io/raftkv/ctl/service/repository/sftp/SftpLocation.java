@@ -26,7 +26,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
     private static final String CONFIGURATION = "ssh_config";
     private static final String IDENTITY = "identity";
     private static final String HOME = "~/";
-    private static final Pattern PLACE =
+    private static final Pattern LOCATION =
             Pattern.compile("((?:[^/\\s]+@)?(?:\\[[0-9A-Fa-f:.%]+]|[^-:@/\\s\\[][^:@/\\s]*)(:\\d{1,5})?)(/.*)?");
     /** What ssh takes as it is. In an address it would decode other characters. */
     private static final Pattern PLAIN_LOGIN = Pattern.compile("[^:%\\[]+");
@@ -36,17 +36,17 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
      * @throws CtlException {@link ExitCode#USAGE} if it means nothing
      */
     public static SftpLocation of(RepositoryAddress address, Map<String, String> environment) {
-        Matcher place = PLACE.matcher(address.place());
-        if (!place.matches()) {
+        Matcher matcher = LOCATION.matcher(address.location());
+        if (!matcher.matches()) {
             throw new CtlException(
                     ExitCode.USAGE,
                     "'" + address + "' is not a valid SFTP address",
                     "e.g. sftp://backup@host/srv/raftkv, or with a port: sftp://backup@host:2222/srv/raftkv");
         }
         Map<String, String> settings = settings(address, environment);
-        String login = PLAIN_LOGIN.matcher(place.group(1)).matches()
-                ? place.group(1)
-                : "ssh://" + place.group(1).replaceAll("@(?=.*@)", "%40");
+        String login = PLAIN_LOGIN.matcher(matcher.group(1)).matches()
+                ? matcher.group(1)
+                : "ssh://" + matcher.group(1).replaceAll("@(?=.*@)", "%40");
         return new SftpLocation(
                 address,
                 new SshLogin(
@@ -54,21 +54,23 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
                         login,
                         Optional.ofNullable(settings.get(CONFIGURATION)).map(Path::of),
                         Optional.ofNullable(settings.get(IDENTITY)).map(Path::of)),
-                directory(address, place.group(3)));
+                directory(address, matcher.group(3)));
     }
 
     private static String directory(RepositoryAddress address, String path) {
         if (path == null) {
             return ".";
         }
-        String plain;
+        String decoded;
         try {
-            plain = RepositoryAddress.decoded(path).replaceAll("^/+", "/");
+            decoded = RepositoryAddress.decode(path).replaceAll("^/+", "/");
         } catch (IllegalArgumentException e) {
             throw new CtlException(
                     ExitCode.USAGE, "'" + address + "': a percent sign in an address must be encoded as %25", null, e);
         }
-        return plain.equals("/~") ? "." : plain.startsWith("/" + HOME) ? plain.substring(1 + HOME.length()) : plain;
+        return decoded.equals("/~")
+                ? "."
+                : decoded.startsWith("/" + HOME) ? decoded.substring(1 + HOME.length()) : decoded;
     }
 
     /** Files by their full names: an address is used from many directories. */
@@ -106,7 +108,7 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
      *
      * @throws CtlException if a file that it names cannot be read
      */
-    public static RepositoryAddress lasting(RepositoryAddress address, Map<String, String> environment) {
+    public static RepositoryAddress selfContained(RepositoryAddress address, Map<String, String> environment) {
         Map<String, String> settings = settings(address, environment);
         String configuration = environment.getOrDefault(Hosts.SSH_CONFIG, "");
         if (!configuration.isBlank()) {
@@ -121,11 +123,11 @@ public record SftpLocation(RepositoryAddress address, SshLogin login, String dir
         });
         return new RepositoryAddress(address.key()
                 + settings.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + encoded(each.getValue()))
+                        .map(each -> each.getKey() + "=" + encode(each.getValue()))
                         .collect(Collectors.joining("&", settings.isEmpty() ? "" : "?", "")));
     }
 
-    private static String encoded(String value) {
+    private static String encode(String value) {
         return value.replace("%", "%25").replace("&", "%26").replace(" ", "%20");
     }
 }

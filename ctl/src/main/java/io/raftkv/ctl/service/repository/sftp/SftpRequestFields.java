@@ -15,20 +15,20 @@ final class SftpRequestFields {
         void write() throws IOException;
     }
 
-    private SftpRequestFields with(FieldWriter part) {
+    private SftpRequestFields with(FieldWriter fieldWriter) {
         try {
-            part.write();
+            fieldWriter.write();
             return this;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    SftpRequestFields number(int value) {
+    SftpRequestFields putInt(int value) {
         return with(() -> data.writeInt(value));
     }
 
-    SftpRequestFields large(long value) {
+    SftpRequestFields putLong(long value) {
         return with(() -> data.writeLong(value));
     }
 
@@ -39,7 +39,7 @@ final class SftpRequestFields {
         });
     }
 
-    SftpRequestFields text(String value) {
+    SftpRequestFields putString(String value) {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 }

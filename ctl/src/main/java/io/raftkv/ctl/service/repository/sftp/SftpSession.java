@@ -37,21 +37,21 @@ final class SftpSession implements AutoCloseable {
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
     /** A server whose disk hangs still answers the signs of life of ssh. */
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+    private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
     /** Writing to the disk what it has taken so far may take a server longer. */
-    private static final Duration FORCING_MAX = Duration.ofMinutes(2);
+    private static final Duration FSYNC_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final int CHATTER_BYTES_MAX = 120;
+    private static final int SHELL_OUTPUT_BYTES_MAX = 120;
 
     private final SftpChannel channel;
     private final String server;
     private final DataOutputStream out;
     private final DataInputStream in;
     private final AtomicInteger ids = new AtomicInteger();
-    private final Map<Integer, PendingSftpRequest> waiting = new ConcurrentHashMap<>();
-    private final CompletableFuture<Map<String, String>> greeting = new CompletableFuture<>();
-    private final ScheduledExecutorService watch;
-    private volatile long heardNanos = System.nanoTime();
+    private final Map<Integer, PendingSftpRequest> inFlight = new ConcurrentHashMap<>();
+    private final CompletableFuture<Map<String, String>> handshake = new CompletableFuture<>();
+    private final ScheduledExecutorService watchdog;
+    private volatile long lastActivityNanos = System.nanoTime();
     private SftpConnectionLostException failure;
 
     private SftpSession(SftpChannel channel, String server) {
@@ -59,10 +59,10 @@ final class SftpSession implements AutoCloseable {
         this.server = server;
         this.out = new DataOutputStream(channel.out());
         this.in = new DataInputStream(channel.in());
-        this.watch = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "sftp watch"));
+        this.watchdog = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "sftp watch"));
     }
 
-    static <T> T awaited(CompletableFuture<T> future) throws IOException {
+    static <T> T awaitResult(CompletableFuture<T> future) throws IOException {
         try {
             return future.get();
         } catch (InterruptedException e) {
@@ -79,19 +79,19 @@ final class SftpSession implements AutoCloseable {
      */
     static SftpSession open(SftpChannel channel, String server) throws IOException {
         SftpSession session = new SftpSession(channel, server);
-        daemon(session::listen, "sftp replies").start();
-        session.watch.scheduleWithFixedDelay(session::look, 1, 1, TimeUnit.SECONDS);
-        session.greet();
-        awaited(session.greeting);
+        daemon(session::readReplies, "sftp replies").start();
+        session.watchdog.scheduleWithFixedDelay(session::checkTimeout, 1, 1, TimeUnit.SECONDS);
+        session.sendInit();
+        awaitResult(session.handshake);
         return session;
     }
 
     private static Thread daemon(Runnable task, String name) {
-        Thread thread = DaemonThreads.of(name, task);
+        Thread thread = DaemonThreads.create(name, task);
         return thread;
     }
 
-    private void greet() {
+    private void sendInit() {
         try {
             synchronized (out) {
                 out.writeInt(5);
@@ -106,7 +106,7 @@ final class SftpSession implements AutoCloseable {
 
     /** What the server can do beyond the protocol, by name, with a version each. */
     Map<String, String> extensions() throws IOException {
-        return awaited(greeting);
+        return awaitResult(handshake);
     }
 
     PendingSftpRequest send(int type, SftpRequestFields head) {
@@ -114,7 +114,7 @@ final class SftpSession implements AutoCloseable {
     }
 
     /** @param forcing whether the server first writes what it has to a disk */
-    PendingSftpRequest sendForcing(int type, SftpRequestFields head) {
+    PendingSftpRequest sendFsync(int type, SftpRequestFields head) {
         return send(type, head, new byte[0], 0, true);
     }
 
@@ -126,10 +126,10 @@ final class SftpSession implements AutoCloseable {
     private PendingSftpRequest send(int type, SftpRequestFields head, byte[] data, int length, boolean forcing) {
         PendingSftpRequest pending = new PendingSftpRequest(new CompletableFuture<>(), forcing);
         int id = ids.incrementAndGet();
-        if (waiting.isEmpty()) {
-            heardNanos = System.nanoTime();
+        if (inFlight.isEmpty()) {
+            lastActivityNanos = System.nanoTime();
         }
-        waiting.put(id, pending);
+        inFlight.put(id, pending);
         try {
             synchronized (out) {
                 out.writeInt(1 + Integer.BYTES + head.bytes.size() + length);
@@ -140,7 +140,7 @@ final class SftpSession implements AutoCloseable {
                 out.flush();
             }
         } catch (IOException e) {
-            giveUp(channel::failure);
+            fail(channel::failure);
         }
         synchronized (this) {
             if (failure != null) {
@@ -150,9 +150,9 @@ final class SftpSession implements AutoCloseable {
         return pending;
     }
 
-    private void listen() {
+    private void readReplies() {
         try {
-            readGreeting();
+            readHandshake();
             while (true) {
                 int length = in.readInt();
                 if (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX) {
@@ -160,24 +160,24 @@ final class SftpSession implements AutoCloseable {
                 }
                 byte[] packet = new byte[length];
                 in.readFully(packet);
-                heardNanos = System.nanoTime();
+                lastActivityNanos = System.nanoTime();
                 ByteBuffer body = ByteBuffer.wrap(packet);
                 int type = body.get();
-                PendingSftpRequest pending = waiting.remove(body.getInt());
+                PendingSftpRequest pending = inFlight.remove(body.getInt());
                 if (pending != null) {
                     pending.reply().complete(new SftpReply(type, body));
                 }
             }
         } catch (IOException | RuntimeException e) {
-            giveUp(channel::failure);
+            fail(channel::failure);
         }
     }
 
-    private void readGreeting() throws IOException {
+    private void readHandshake() throws IOException {
         byte[] start = in.readNBytes(Integer.BYTES);
         int length = start.length < Integer.BYTES ? 0 : ByteBuffer.wrap(start).getInt();
         if (start.length > 0 && (length < 1 + Integer.BYTES || length > PACKET_BYTES_MAX)) {
-            throw chatter(start);
+            throw shellOutputError(start);
         }
         byte[] packet = new byte[length];
         in.readFully(packet);
@@ -190,15 +190,15 @@ final class SftpSession implements AutoCloseable {
         while (reply.body().hasRemaining()) {
             extensions.put(reply.text(), reply.text());
         }
-        heardNanos = System.nanoTime();
-        greeting.complete(extensions);
+        lastActivityNanos = System.nanoTime();
+        handshake.complete(extensions);
     }
 
     /** What a login shell prints comes before the first packet, and looks like a very long one. */
-    private IOException chatter(byte[] start) throws IOException {
+    private IOException shellOutputError(byte[] start) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         text.write(start);
-        while (in.available() > 0 && text.size() < CHATTER_BYTES_MAX) {
+        while (in.available() > 0 && text.size() < SHELL_OUTPUT_BYTES_MAX) {
             text.write(in.read());
         }
         String line = text.toString(StandardCharsets.UTF_8)
@@ -206,7 +206,7 @@ final class SftpSession implements AutoCloseable {
                 .lines()
                 .findFirst()
                 .orElse("");
-        giveUp(() -> new HostException(
+        fail(() -> new HostException(
                 HostProblem.HOST_COMMAND_FAILED,
                 server + ": the login shell prints text that interferes with SFTP: "
                         + line.replaceAll("\\p{Cntrl}.*", ""),
@@ -216,28 +216,28 @@ final class SftpSession implements AutoCloseable {
     }
 
     /** Called every second. */
-    private void look() {
-        boolean forcing = waiting.values().stream().anyMatch(PendingSftpRequest::forcing);
-        Duration patience = forcing ? FORCING_MAX : SILENCE_MAX;
-        boolean awaits = !greeting.isDone() || !waiting.isEmpty();
-        if (awaits && System.nanoTime() - heardNanos > patience.toNanos()) {
-            giveUp(() -> new HostException(
+    private void checkTimeout() {
+        boolean forcing = inFlight.values().stream().anyMatch(PendingSftpRequest::forcing);
+        Duration timeout = forcing ? FSYNC_TIMEOUT : REPLY_TIMEOUT;
+        boolean expectsReply = !handshake.isDone() || !inFlight.isEmpty();
+        if (expectsReply && System.nanoTime() - lastActivityNanos > timeout.toNanos()) {
+            fail(() -> new HostException(
                     HostProblem.HOST_TIMEOUT,
-                    server + ": the SFTP server has not responded for " + HumanDuration.of(patience),
+                    server + ": the SFTP server has not responded for " + HumanDuration.format(timeout),
                     "check that host for a hung disk or network mount"));
         }
     }
 
     /** @param reason is asked only if there is none yet */
-    private void giveUp(Supplier<HostException> reason) {
+    private void fail(Supplier<HostException> reason) {
         synchronized (this) {
             if (failure == null) {
                 failure = new SftpConnectionLostException(reason.get());
             }
         }
         close();
-        greeting.completeExceptionally(failure);
-        waiting.values().forEach(pending -> pending.reply().completeExceptionally(failure));
+        handshake.completeExceptionally(failure);
+        inFlight.values().forEach(pending -> pending.reply().completeExceptionally(failure));
     }
 
     synchronized boolean isLost() {
@@ -246,7 +246,7 @@ final class SftpSession implements AutoCloseable {
 
     @Override
     public void close() {
-        watch.shutdownNow();
+        watchdog.shutdownNow();
         channel.close();
     }
 }

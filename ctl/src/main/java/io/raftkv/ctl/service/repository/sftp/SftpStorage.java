@@ -48,9 +48,9 @@ public final class SftpStorage implements RepositoryStorage {
     private static final long PAUSE_MILLIS = 1_000;
 
     /** Below it, reading an archive back takes no longer than asking whether the host has a shell. */
-    private static final long DIGEST_THERE_BYTES_MIN = 8 << 20;
+    private static final long REMOTE_DIGEST_BYTES_MIN = 8 << 20;
 
-    private static final Duration DIGEST_MAX = Duration.ofMinutes(1);
+    private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(1);
     private static final long DIGEST_BYTES_PER_SECOND = 10 << 20;
 
     private final SftpLocation place;
@@ -58,9 +58,9 @@ public final class SftpStorage implements RepositoryStorage {
     private final SftpHost server;
     private final LocalArchiveCache local;
     private final Output output;
-    private final Set<String> made = new HashSet<>();
+    private final Set<String> knownDirectories = new HashSet<>();
     private SftpClient files;
-    private boolean shell = true;
+    private boolean hasShell = true;
 
     /** @param shown its address for people, as a shell takes it */
     public SftpStorage(SftpLocation place, String shown, SftpHost server, LocalArchiveCache local, Output output) {
@@ -73,16 +73,16 @@ public final class SftpStorage implements RepositoryStorage {
 
     @FunctionalInterface
     private interface RetryableOperation<T> {
-        /** @param again whether an earlier attempt may have done it, and its answer was lost */
-        T run(SftpClient files, boolean again) throws IOException;
+        /** @param isRetry whether an earlier attempt may have done it, and its answer was lost */
+        T run(SftpClient files, boolean isRetry) throws IOException;
     }
 
-    private synchronized SftpClient connected() throws IOException {
+    private synchronized SftpClient client() throws IOException {
         if (files == null || files.isLost()) {
             boolean first = files == null;
             files = new SftpClient(session());
-            if (first && !files.canForce()) {
-                output.remark(place.address().key()
+            if (first && !files.supportsFsync()) {
+                output.warnUnlessQuiet(place.address().key()
                         + ": this server does not support fsync; if it loses power, it may lose the last backup");
             }
         }
@@ -99,24 +99,24 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** Does something that does no harm when it is done twice, over another connection if one breaks. */
-    private <T> T persistently(RetryableOperation<T> work) throws IOException {
+    private <T> T execute(RetryableOperation<T> retryableOperation) throws IOException {
         try {
-            return repeated(work);
+            return withRetries(retryableOperation);
         } catch (SftpConnectionLostException e) {
-            throw e.forPeople();
+            throw e.toUserError();
         }
     }
 
-    private <T> T repeated(RetryableOperation<T> work) throws IOException {
+    private <T> T withRetries(RetryableOperation<T> retryableOperation) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return work.run(connected(), attempt > 1);
+                return retryableOperation.run(client(), attempt > 1);
             } catch (SftpConnectionLostException e) {
-                if (!e.isWorthAnother() || attempt == ATTEMPTS_MAX || neverConnected()) {
+                if (!e.isRetryable() || attempt == ATTEMPTS_MAX || neverConnected()) {
                     throw e;
                 }
-                output.remark(e.getMessage() + "; reconnecting");
-                pause(attempt);
+                output.warnUnlessQuiet(e.getMessage() + "; reconnecting");
+                backOff(attempt);
             }
         }
     }
@@ -125,7 +125,7 @@ public final class SftpStorage implements RepositoryStorage {
         return files == null;
     }
 
-    private static void pause(int attempt) {
+    private static void backOff(int attempt) {
         try {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS * attempt * attempt);
         } catch (InterruptedException e) {
@@ -135,18 +135,18 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** Goes on over new connections as long as they bring it further. */
-    private void move(SftpTransfer transfer) throws IOException {
+    private void runTransfer(SftpTransfer transfer) throws IOException {
         while (true) {
             long before = transfer.doneBytes();
             try {
-                repeated((connected, again) -> {
-                    transfer.run(connected);
+                withRetries((client, isRetry) -> {
+                    transfer.run(client);
                     return true;
                 });
                 return;
             } catch (SftpConnectionLostException e) {
-                if (!e.isWorthAnother() || transfer.doneBytes() == before) {
-                    throw e.forPeople();
+                if (!e.isRetryable() || transfer.doneBytes() == before) {
+                    throw e.toUserError();
                 }
             }
         }
@@ -166,13 +166,13 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     @Override
-    public String whereabouts(String name) {
+    public String displayLocation(String name) {
         return place.address().key() + (name.isEmpty() ? "" : "/" + name);
     }
 
     /** Why the server refused to write something. Most of them only say that it failed. */
-    private IOException explained(SftpClient connected, String name, SftpException e) throws IOException {
-        String where = whereabouts(name);
+    private IOException writeError(SftpClient client, String name, SftpException e) throws IOException {
+        String where = displayLocation(name);
         if (e.isDenied()) {
             return new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
@@ -183,7 +183,7 @@ public final class SftpStorage implements RepositoryStorage {
         if (e.isMissing()) {
             return new NoSuchFileException(where);
         }
-        Optional<SftpDiskSpace> space = connected.space(place.directory());
+        Optional<SftpDiskSpace> space = client.space(place.directory());
         if (space.isPresent() && space.get().readOnly()) {
             return new RemoteStorageException(
                     ExitCode.NOT_WRITABLE,
@@ -191,14 +191,14 @@ public final class SftpStorage implements RepositoryStorage {
                     "check that host for disk errors",
                     e);
         }
-        String free = "free up disk space on the server: raftkvctl backup prune --repo " + location();
+        String remedy = "free up disk space on the server: raftkvctl backup prune --repo " + location();
         return space.isPresent() && space.get().freeBytes() < SMALL_BYTES_MAX
-                ? new RemoteStorageException(ExitCode.NO_ROOM, where + ": the server's disk is full", free, e)
+                ? new RemoteStorageException(ExitCode.NO_ROOM, where + ": the server's disk is full", remedy, e)
                 : new RemoteStorageException(
                         ExitCode.NO_ROOM,
                         where + ": the write failed without a specific reason ('" + e.getMessage()
                                 + "'); the server has free disk space, so a quota was probably exceeded",
-                        free,
+                        remedy,
                         e);
     }
 
@@ -210,21 +210,21 @@ public final class SftpStorage implements RepositoryStorage {
     @Override
     public List<StorageItem> list(String directory) throws IOException {
         String name = directory.replaceAll("/+$", "");
-        return persistently((connected, again) -> {
-            Map<String, SftpAttributes> found;
+        return execute((client, isRetry) -> {
+            Map<String, SftpAttributes> entries;
             try {
-                found = connected.list(path(name));
+                entries = client.list(path(name));
             } catch (SftpException e) {
-                Optional<SftpAttributes> there = connected.attributes(path(name));
-                if (there.isEmpty()) {
+                Optional<SftpAttributes> remote = client.attributes(path(name));
+                if (remote.isEmpty()) {
                     return List.<StorageItem>of();
                 }
-                if (!there.get().isDirectory()) {
-                    throw new NotDirectoryException(whereabouts(name));
+                if (!remote.get().isDirectory()) {
+                    throw new NotDirectoryException(displayLocation(name));
                 }
-                throw unreadable(name, e);
+                throw readError(name, e);
             }
-            return found.entrySet().stream()
+            return entries.entrySet().stream()
                     .map(each -> new StorageItem(
                             each.getKey(),
                             !each.getValue().isRegular(),
@@ -235,14 +235,14 @@ public final class SftpStorage implements RepositoryStorage {
         });
     }
 
-    private IOException unreadable(String name, SftpException e) {
+    private IOException readError(String name, SftpException e) {
         return e.isDenied()
                 ? new RemoteStorageException(
                         ExitCode.ACCESS_DENIED,
-                        whereabouts(name) + ": this account does not have read permission",
+                        displayLocation(name) + ": this account does not have read permission",
                         "log in as the owner of the repository: sftp://USER@HOST/PATH",
                         e)
-                : new FileSystemException(whereabouts(name), null, e.getMessage());
+                : new FileSystemException(displayLocation(name), null, e.getMessage());
     }
 
     @Override
@@ -258,13 +258,13 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     private Map<String, byte[]> readAll(String prefix, List<String> names) throws IOException {
-        return persistently((connected, again) -> {
+        return execute((client, isRetry) -> {
             Map<String, byte[]> contents;
             try {
-                contents = connected.read(
+                contents = client.read(
                         names.stream().map(name -> path(prefix + name)).toList(), SMALL_BYTES_MAX);
             } catch (SftpException e) {
-                throw unreadable(prefix + names.get(0), e);
+                throw readError(prefix + names.get(0), e);
             }
             Map<String, byte[]> byName = new TreeMap<>();
             names.forEach(name -> byName.put(name, contents.get(path(prefix + name))));
@@ -275,46 +275,47 @@ public final class SftpStorage implements RepositoryStorage {
 
     @Override
     public boolean create(String name, byte[] content) throws IOException {
-        return persistently((connected, again) -> {
+        return execute((client, isRetry) -> {
             // It was given, and only the answer was lost: no other process writes the same into it.
-            if (again
+            if (isRetry
                     && Arrays.equals(
                             content,
-                            connected.read(List.of(path(name)), SMALL_BYTES_MAX).get(path(name)))) {
+                            client.read(List.of(path(name)), SMALL_BYTES_MAX).get(path(name)))) {
                 return true;
             }
             String path = path(name);
-            String whole = path(DirectoryStorage.temporaryName(name));
+            String tempPath = path(DirectoryStorage.temporaryName(name));
             try {
-                makeDirectory(connected, parent(path));
-                connected.create(whole, content);
-                boolean given = claim(connected, path, whole, content);
-                connected.remove(whole);
-                connected.forceDirectory(parent(path));
-                return given;
+                makeDirectory(client, parent(path));
+                client.create(tempPath, content);
+                boolean created = createExclusively(client, path, tempPath, content);
+                client.remove(tempPath);
+                client.fsyncDirectory(parent(path));
+                return created;
             } catch (SftpException e) {
-                throw explained(connected, name, e);
+                throw writeError(client, name, e);
             }
         });
     }
 
     /** Written as a whole: half a lock, left by a broken connection, would block everybody for five minutes. */
-    private static boolean claim(SftpClient connected, String path, String whole, byte[] content) throws IOException {
-        if (connected.canLink()) {
+    private static boolean createExclusively(SftpClient client, String path, String tempPath, byte[] content)
+            throws IOException {
+        if (client.supportsHardLinks()) {
             try {
-                connected.link(whole, path);
+                client.link(tempPath, path);
                 return true;
             } catch (SftpException e) {
-                if (connected.attributes(path).isPresent()) {
+                if (client.attributes(path).isPresent()) {
                     return false;
                 }
             }
         }
         try {
-            connected.create(path, content);
+            client.create(path, content);
             return true;
         } catch (SftpException e) {
-            if (connected.attributes(path).isPresent()) {
+            if (client.attributes(path).isPresent()) {
                 return false;
             }
             throw e;
@@ -322,70 +323,70 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** With all above it; each is made once only. */
-    private void makeDirectory(SftpClient connected, String path) throws IOException {
-        synchronized (made) {
-            if (made.contains(path)) {
+    private void makeDirectory(SftpClient client, String path) throws IOException {
+        synchronized (knownDirectories) {
+            if (knownDirectories.contains(path)) {
                 return;
             }
         }
-        Optional<SftpAttributes> there = connected.attributes(path);
-        if (there.isEmpty()) {
+        Optional<SftpAttributes> remote = client.attributes(path);
+        if (remote.isEmpty()) {
             if (!path.equals(parent(path))) {
-                makeDirectory(connected, parent(path));
+                makeDirectory(client, parent(path));
             }
             try {
-                connected.makeDirectory(path);
+                client.makeDirectory(path);
             } catch (SftpException e) {
-                if (connected.attributes(path).isEmpty()) {
+                if (client.attributes(path).isEmpty()) {
                     throw e;
                 }
             }
-            connected.forceDirectory(parent(path));
+            client.fsyncDirectory(parent(path));
         }
-        synchronized (made) {
-            made.add(path);
+        synchronized (knownDirectories) {
+            knownDirectories.add(path);
         }
     }
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        persistently((connected, again) -> {
+        execute((client, isRetry) -> {
             String path = path(name);
-            String whole = path(DirectoryStorage.temporaryName(name));
+            String tempPath = path(DirectoryStorage.temporaryName(name));
             try {
-                makeDirectory(connected, parent(path));
-                connected.create(whole, content);
-                connected.replace(whole, path);
-                connected.forceDirectory(parent(path));
+                makeDirectory(client, parent(path));
+                client.create(tempPath, content);
+                client.replace(tempPath, path);
+                client.fsyncDirectory(parent(path));
                 return true;
             } catch (SftpException e) {
-                throw explained(connected, name, e);
+                throw writeError(client, name, e);
             }
         });
     }
 
     @Override
     public boolean refresh(String name, byte[] content) throws IOException {
-        return persistently((connected, again) -> {
+        return execute((client, isRetry) -> {
             try {
                 // It may have been removed between the two; then what was written went nowhere.
-                return connected.overwrite(path(name), content)
-                        && connected.attributes(path(name)).isPresent();
+                return client.overwrite(path(name), content)
+                        && client.attributes(path(name)).isPresent();
             } catch (SftpException e) {
-                throw explained(connected, name, e);
+                throw writeError(client, name, e);
             }
         });
     }
 
     @Override
     public boolean delete(String name) throws IOException {
-        return persistently((connected, again) -> {
+        return execute((client, isRetry) -> {
             try {
-                boolean deleted = connected.remove(path(name));
-                connected.forceDirectory(parent(path(name)));
-                return deleted || again;
+                boolean deleted = client.remove(path(name));
+                client.fsyncDirectory(parent(path(name)));
+                return deleted || isRetry;
             } catch (SftpException e) {
-                throw explained(connected, name, e);
+                throw writeError(client, name, e);
             }
         });
     }
@@ -396,34 +397,34 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     @Override
-    public void deliver(String archive) throws IOException {
+    public void uploadStaged(String archive) throws IOException {
         String path = path(incoming(archive));
-        requireRoom(archive, Files.size(stage(archive)));
-        local.send(archive, (file, progress) -> {
+        requireDiskSpace(archive, Files.size(stage(archive)));
+        local.upload(archive, (file, progress) -> {
             try (FileChannel from = FileChannel.open(file, StandardOpenOption.READ)) {
                 SftpUpload upload = new SftpUpload(from, path, progress);
-                move(upload);
-                requireSame(archive, upload.sha256Hex(), upload.sizeBytes);
+                runTransfer(upload);
+                verifyUpload(archive, upload.sha256Hex(), upload.sizeBytes);
             } catch (SftpException e) {
-                throw explained(connected(), incoming(archive), e);
+                throw writeError(client(), incoming(archive), e);
             }
         });
     }
 
-    private void requireRoom(String archive, long bytes) throws IOException {
-        persistently((connected, again) -> {
+    private void requireDiskSpace(String archive, long bytes) throws IOException {
+        execute((client, isRetry) -> {
             try {
-                makeDirectory(connected, path(DirectoryStorage.INCOMING));
+                makeDirectory(client, path(DirectoryStorage.INCOMING));
             } catch (SftpException e) {
-                throw explained(connected, DirectoryStorage.INCOMING, e);
+                throw writeError(client, DirectoryStorage.INCOMING, e);
             }
-            Optional<SftpDiskSpace> space = connected.space(place.directory());
+            Optional<SftpDiskSpace> space = client.space(place.directory());
             if (space.isPresent() && space.get().freeBytes() < bytes) {
                 throw new RemoteStorageException(
                         ExitCode.NO_ROOM,
                         place.address().key() + " has "
-                                + HumanSize.of(space.get().freeBytes()) + " free, but " + archive + " needs "
-                                + HumanSize.of(bytes),
+                                + HumanSize.format(space.get().freeBytes()) + " free, but " + archive + " needs "
+                                + HumanSize.format(bytes),
                         "free up disk space on the server: raftkvctl backup prune --repo " + location(),
                         null);
             }
@@ -432,21 +433,22 @@ public final class SftpStorage implements RepositoryStorage {
     }
 
     /** Read back there if this account has a shell; the bytes of others come back here. */
-    private void requireSame(String archive, String sent, long bytes) throws IOException {
-        Optional<String> there = Optional.empty();
-        if (shell && bytes >= DIGEST_THERE_BYTES_MIN) {
+    private void verifyUpload(String archive, String expectedSha256, long bytes) throws IOException {
+        Optional<String> remote = Optional.empty();
+        if (hasShell && bytes >= REMOTE_DIGEST_BYTES_MIN) {
             try (ProgressBar ignored = output.waiting("verify " + archive)) {
-                there = server.sha256(path(incoming(archive)), DIGEST_MAX.plusSeconds(bytes / DIGEST_BYTES_PER_SECOND));
+                remote = server.sha256(
+                        path(incoming(archive)), DIGEST_TIMEOUT.plusSeconds(bytes / DIGEST_BYTES_PER_SECOND));
             }
-            shell = there.isPresent();
+            hasShell = remote.isPresent();
         }
-        if (there.isEmpty()) {
-            there = Optional.of(readBack(archive, bytes));
+        if (remote.isEmpty()) {
+            remote = Optional.of(readBack(archive, bytes));
         }
-        if (!there.get().equals(sent)) {
+        if (!remote.get().equals(expectedSha256)) {
             throw new RemoteStorageException(
                     ExitCode.DAMAGED,
-                    whereabouts(incoming(archive)) + " does not match the uploaded data",
+                    displayLocation(incoming(archive)) + " does not match the uploaded data",
                     "check that host for disk errors, then run the command again",
                     null);
         }
@@ -454,73 +456,73 @@ public final class SftpStorage implements RepositoryStorage {
 
     private String readBack(String archive, long bytes) throws IOException {
         try (ProgressBar shown = output.progress("read back " + archive, bytes)) {
-            BackupProgress progress = (done, total) -> shown.reach(done);
-            SftpDownload back = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.NOWHERE, progress);
-            move(back);
-            return back.sha256Hex();
+            BackupProgress progress = (done, total) -> shown.advanceTo(done);
+            SftpDownload download = new SftpDownload(path(incoming(archive)), bytes, DownloadSink.DISCARD, progress);
+            runTransfer(download);
+            return download.sha256Hex();
         }
     }
 
     @Override
     public void publish(String archive) throws IOException {
-        AtomicBoolean asked = new AtomicBoolean();
-        persistently((connected, again) -> {
+        AtomicBoolean renameSent = new AtomicBoolean();
+        execute((client, isRetry) -> {
             String from = path(incoming(archive));
             String to = path(archive);
-            boolean there = connected.attributes(to).isPresent();
-            if (there && !asked.get()) {
-                throw new FileAlreadyExistsException(whereabouts(archive));
+            boolean remote = client.attributes(to).isPresent();
+            if (remote && !renameSent.get()) {
+                throw new FileAlreadyExistsException(displayLocation(archive));
             }
             try {
-                if (there) {
-                    connected.remove(from); // it has its name, and only the answer was lost
+                if (remote) {
+                    client.remove(from); // it has its name, and only the answer was lost
                 } else {
-                    asked.set(true);
-                    connected.rename(from, to);
+                    renameSent.set(true);
+                    client.rename(from, to);
                 }
-                connected.forceDirectory(place.directory());
-                connected.forceDirectory(parent(from));
+                client.fsyncDirectory(place.directory());
+                client.fsyncDirectory(parent(from));
                 if (!BackupId.isEncrypted(archive)
-                        && ArchivePermissions.is(mode(connected, to), mode(connected, path(".")))) {
-                    output.warn(ArchivePermissions.warning(whereabouts(archive)));
+                        && ArchivePermissions.isReadableByOthers(mode(client, to), mode(client, path(".")))) {
+                    output.warn(ArchivePermissions.warning(displayLocation(archive)));
                 }
                 return true;
             } catch (SftpException e) {
-                throw explained(connected, archive, e);
+                throw writeError(client, archive, e);
             }
         });
     }
 
-    private static int mode(SftpClient connected, String path) throws IOException {
-        return connected.attributes(path).map(SftpAttributes::mode).orElse(0);
+    private static int mode(SftpClient client, String path) throws IOException {
+        return client.attributes(path).map(SftpAttributes::mode).orElse(0);
     }
 
     @Override
     public void discard(String archive) throws IOException {
         local.release(archive);
-        for (StorageItem left : list(DirectoryStorage.INCOMING)) {
-            String name = left.name().replaceFirst("^\\.+", "");
-            if (!left.directory() && (name.equals(archive) || name.startsWith(archive + "."))) {
-                delete(incoming(left.name()));
+        for (StorageItem leftover : list(DirectoryStorage.INCOMING)) {
+            String name = leftover.name().replaceFirst("^\\.+", "");
+            if (!leftover.directory() && (name.equals(archive) || name.startsWith(archive + "."))) {
+                delete(incoming(leftover.name()));
             }
         }
     }
 
     @Override
     public Path file(String archive) throws IOException {
-        SftpAttributes there = persistently((connected, again) -> connected.attributes(path(archive)))
-                .orElseThrow(() -> new NoSuchFileException(whereabouts(archive)));
-        return local.fetch(archive, there.sizeBytes(), (file, progress) -> {
+        SftpAttributes remote = execute((client, isRetry) -> client.attributes(path(archive)))
+                .orElseThrow(() -> new NoSuchFileException(displayLocation(archive)));
+        return local.fetch(archive, remote.sizeBytes(), (file, progress) -> {
             try (FileChannel to = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                move(new SftpDownload(path(archive), there.sizeBytes(), DownloadSink.of(to), progress));
+                runTransfer(new SftpDownload(path(archive), remote.sizeBytes(), DownloadSink.of(to), progress));
             } catch (SftpException e) {
-                throw unreadable(archive, e);
+                throw readError(archive, e);
             }
         });
     }
 
     @Override
-    public Path place(String archive) throws IOException {
+    public Path localPath(String archive) throws IOException {
         return local.staged(archive);
     }
 

@@ -12,9 +12,9 @@ import java.util.HexFormat;
  */
 abstract class SftpTransfer {
     /** As much as ssh itself lets be under way. More would only make the heartbeat of a lock wait behind it. */
-    static final int UNDER_WAY_BYTES_MAX = 2 << 20;
+    static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-    private final MessageDigest digest = Sha256.start();
+    private final MessageDigest digest = Sha256.newDigest();
     final long sizeBytes;
     final BackupProgress progress;
     private long digestedBytes;
@@ -38,15 +38,15 @@ abstract class SftpTransfer {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    final void arrived(long bytes) {
+    final void advance(long bytes) {
         doneBytes += bytes;
         progress.progress(doneBytes, sizeBytes);
     }
 
     /** After a broken connection some pieces come again; each counts once. */
     final void digest(long offset, byte[] block, int start, int length) {
-        int known = (int) Math.min(length, Math.max(0, digestedBytes - offset));
-        digest.update(block, start + known, length - known);
+        int alreadyDigested = (int) Math.min(length, Math.max(0, digestedBytes - offset));
+        digest.update(block, start + alreadyDigested, length - alreadyDigested);
         digestedBytes = Math.max(digestedBytes, offset + length);
     }
 }

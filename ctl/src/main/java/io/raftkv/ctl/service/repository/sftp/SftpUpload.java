@@ -12,11 +12,11 @@ final class SftpUpload extends SftpTransfer {
      * As much may wait in the memory of the server until it is told to write it to its disk: all at once at the end
      * could take so long that the lock expires.
      */
-    private static final long UNFORCED_BYTES_MAX = 256L << 20;
+    private static final long UNSYNCED_BYTES_MAX = 256L << 20;
 
     private final FileChannel from;
     private final String to;
-    private boolean begun;
+    private boolean started;
 
     private record PendingWrite(PendingSftpRequest reply, int length) {}
 
@@ -28,29 +28,29 @@ final class SftpUpload extends SftpTransfer {
 
     @Override
     void run(SftpClient files) throws IOException {
-        SftpHandle handle = files.openForWriting(to, !begun);
-        begun = true;
+        SftpHandle handle = files.openForWriting(to, !started);
+        started = true;
         byte[] block = new byte[files.blockBytes()];
-        Deque<PendingWrite> underWay = new ArrayDeque<>();
+        Deque<PendingWrite> inFlight = new ArrayDeque<>();
         long offset = doneBytes();
-        long forced = offset;
+        long syncedOffset = offset;
         while (offset < sizeBytes) {
             int length = read(block, offset);
             digest(offset, block, 0, length);
-            underWay.add(new PendingWrite(files.write(handle, offset, block, length), length));
+            inFlight.add(new PendingWrite(files.write(handle, offset, block, length), length));
             offset += length;
-            if (offset - forced >= UNFORCED_BYTES_MAX) {
-                underWay.add(new PendingWrite(files.force(handle), 0));
-                forced = offset;
+            if (offset - syncedOffset >= UNSYNCED_BYTES_MAX) {
+                inFlight.add(new PendingWrite(files.fsync(handle), 0));
+                syncedOffset = offset;
             }
-            while (underWay.size() > UNDER_WAY_BYTES_MAX / block.length) {
-                confirm(underWay.remove());
+            while (inFlight.size() > IN_FLIGHT_BYTES_MAX / block.length) {
+                awaitWrite(inFlight.remove());
             }
         }
-        underWay.add(new PendingWrite(files.force(handle), 0));
-        underWay.add(new PendingWrite(files.close(handle), 0));
-        while (!underWay.isEmpty()) {
-            confirm(underWay.remove());
+        inFlight.add(new PendingWrite(files.fsync(handle), 0));
+        inFlight.add(new PendingWrite(files.close(handle), 0));
+        while (!inFlight.isEmpty()) {
+            awaitWrite(inFlight.remove());
         }
     }
 
@@ -64,8 +64,8 @@ final class SftpUpload extends SftpTransfer {
         return buffer.limit();
     }
 
-    private void confirm(PendingWrite piece) throws IOException {
-        SftpClient.confirm(piece.reply());
-        arrived(piece.length());
+    private void awaitWrite(PendingWrite pendingWrite) throws IOException {
+        SftpClient.awaitSuccess(pendingWrite.reply());
+        advance(pendingWrite.length());
     }
 }

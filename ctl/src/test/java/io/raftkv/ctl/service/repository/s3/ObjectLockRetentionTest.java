@@ -68,7 +68,7 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldRestoreWhatSomebodyWithAllRightsDestroyed() throws Exception {
+    void shouldRestoreBackupsDeletedByBucketAdministrator() throws Exception {
         assertThat(succeed("repo", "init", REPO, "--lock-for", "30d").out()).contains("locked for 30d");
         backUp();
         write(130);
@@ -105,7 +105,7 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldPruneWhatIsNoLongerLocked() throws Exception {
+    void shouldPruneBackupsAfterLockExpires() throws Exception {
         succeed("repo", "init", REPO, "--lock-for", "30d");
         String old = backUp();
         String newest = backUp();
@@ -120,7 +120,7 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldFindAndLockWhatCouldNotBeLocked() throws Exception {
+    void shouldDetectAndLockBackupsAfterLockingFailed() throws Exception {
         succeed("repo", "init", REPO, "--lock-for", "30d");
         store.trouble(request -> request.query().containsKey("retention")
                 ? FakeS3.Answer.error(403, "AccessDenied", "Access Denied")
@@ -139,7 +139,7 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldRefuseAPlaceThatCannotLock() {
+    void shouldRejectBucketWithoutObjectLock() {
         store.trouble(request -> request.query().containsKey("retention")
                 ? FakeS3.Answer.error(400, "InvalidRequest", "Bucket is missing Object Lock Configuration")
                 : null);
@@ -159,7 +159,7 @@ final class ObjectLockRetentionTest {
     }
 
     @Test
-    void shouldGoOnLockingWhenSomebodyTakesTheSettingAway() throws Exception {
+    void shouldKeepLockingWhenSettingIsRemovedFromMarker() throws Exception {
         succeed("repo", "init", REPO, "--lock-for", "30d");
         String key = "raftkv/raftkv-repository.json";
         String marker = new String(store.objects().get(key), StandardCharsets.UTF_8);

@@ -29,14 +29,16 @@ final class S3AddressTest {
     }
 
     @Test
-    void shouldTakeFromTheEnvironmentWhatTheAddressLacks() {
+    void shouldFillMissingSettingsFromEnvironment() {
         Map<String, String> environment = Map.of(
                 "HOME", "/home/joe",
                 "AWS_ENDPOINT_URL", "http://other:1",
                 "AWS_ENDPOINT_URL_S3", "minio:9000",
                 "AWS_REGION", "eu-west-1");
 
-        assertThat(address("s3://b?region=eu-north-1").in(environment).settings())
+        assertThat(address("s3://b?region=eu-north-1")
+                        .withEnvironment(environment)
+                        .settings())
                 .containsEntry("region", "eu-north-1")
                 .containsEntry("endpoint", "https://minio:9000")
                 .containsEntry("credentials_file", "/home/joe/.aws/credentials");
@@ -44,7 +46,7 @@ final class S3AddressTest {
 
     /** A timer runs as root, and knows nothing of the shell in which the schedule was made. */
     @Test
-    void shouldReachTheSamePlaceFromATimer() throws Exception {
+    void shouldResolveSameLocationInScheduledRun() throws Exception {
         Path credentials = Files.createDirectories(home.resolve(".aws")).resolve("credentials");
         Files.writeString(credentials, "[night]\n");
         Map<String, String> environment = Map.of(
@@ -53,7 +55,7 @@ final class S3AddressTest {
                 "AWS_REGION", "eu-west-1",
                 "AWS_ENDPOINT_URL_S3", "https://minio:9000");
 
-        RepositoryAddress lasting = S3Address.lasting(new RepositoryAddress("s3://b/raftkv"), environment);
+        RepositoryAddress lasting = S3Address.selfContained(new RepositoryAddress("s3://b/raftkv"), environment);
 
         assertThat(lasting.key()).isEqualTo("s3://b/raftkv");
         assertThat(lasting.settings())
@@ -62,20 +64,20 @@ final class S3AddressTest {
                         Map.entry("region", "eu-west-1"),
                         Map.entry("endpoint", "https://minio:9000"),
                         Map.entry("credentials_file", credentials.toString()));
-        assertThat(S3Address.lasting(lasting, Map.of("HOME", "/root"))).isEqualTo(lasting);
+        assertThat(S3Address.selfContained(lasting, Map.of("HOME", "/root"))).isEqualTo(lasting);
     }
 
     @Test
-    void shouldRefuseAScheduleWhoseCredentialsAreGoneAtNight() {
+    void shouldRejectScheduleWithEnvironmentOnlyCredentials() {
         Map<String, String> environment = Map.of("AWS_ACCESS_KEY_ID", "AKIA1", "AWS_SECRET_ACCESS_KEY", "hunter2");
 
-        assertThatThrownBy(() -> S3Address.lasting(new RepositoryAddress("s3://b"), environment))
+        assertThatThrownBy(() -> S3Address.selfContained(new RepositoryAddress("s3://b"), environment))
                 .isInstanceOfSatisfying(
                         CtlException.class,
                         refused ->
                                 assertThat(refused.remedy().orElseThrow()).contains("aws configure --profile raftkv"))
                 .hasMessageNotContainingAny("AKIA1", "hunter2");
-        assertThat(S3Address.lasting(new RepositoryAddress("s3://b?profile=night"), environment)
+        assertThat(S3Address.selfContained(new RepositoryAddress("s3://b?profile=night"), environment)
                         .settings())
                 .containsEntry("profile", "night");
     }

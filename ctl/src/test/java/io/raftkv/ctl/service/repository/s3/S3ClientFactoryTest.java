@@ -21,8 +21,8 @@ final class S3ClientFactoryTest {
                 "10.0.0.7 | 10x0.0.7 | false",
                 "'' | s3.corp.test | false",
             })
-    void shouldReachDirectlyWhatNoProxyNames(String variable, String host, boolean directly) {
-        assertThat(S3ClientFactory.reachedDirectly(Map.of("no_proxy", variable)).stream()
+    void shouldBypassProxyForNoProxyHosts(String variable, String host, boolean directly) {
+        assertThat(S3ClientFactory.nonProxyHosts(Map.of("no_proxy", variable)).stream()
                         .anyMatch(host::matches))
                 .isEqualTo(directly);
     }

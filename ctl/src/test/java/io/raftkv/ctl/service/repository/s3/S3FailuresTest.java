@@ -101,15 +101,14 @@ final class S3FailuresTest {
                 "501 | NotImplemented | no | FAILURE | HTTP 501 NotImplemented | try again later",
                 "400 | SomethingElse | in its own words | FAILURE | SomethingElse: in its own words | ''"
             })
-    void shouldSayWhatARefusalMeans(
-            int status, String error, String message, ExitCode code, String words, String remedy) {
+    void shouldExplainS3Errors(int status, String error, String message, ExitCode code, String words, String remedy) {
         store.trouble(request -> Answer.error(status, error, message));
 
         assertTold(init(), code, words, remedy);
     }
 
     @Test
-    void shouldTellThePermissionsThatAreMissing() {
+    void shouldReportMissingPermissions() {
         store.trouble(
                 request -> request.method().equals("PUT") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
         assertTold(init(), ExitCode.NOT_WRITABLE, "lack permission to write to s3://backups/raftkv/", "s3:PutObject");
@@ -127,7 +126,7 @@ final class S3FailuresTest {
                 "400 | ExpiredToken | ACCESS_DENIED | have expired",
                 "403 | AccessDenied | NOT_WRITABLE | allow s3:PutObject"
             })
-    void shouldLeaveNothingOfABackupThatIsRefusedOnItsWay(int status, String error, ExitCode code, String words)
+    void shouldLeaveNoObjectsWhenUploadIsRejected(int status, String error, ExitCode code, String words)
             throws Exception {
         assertThat(init().code()).isEqualTo(ExitCode.OK);
         Set<String> before = Set.copyOf(store.objects().keySet());
@@ -150,7 +149,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void shouldRecogniseWhatIsNoStore() {
+    void shouldDetectNonS3Endpoint() {
         store.trouble(request -> new Answer(200, "<!DOCTYPE html><html><body>Sign in<br></body></html>"));
         assertTold(init(), ExitCode.USAGE, "does not appear to be an S3 endpoint", "not the web console");
 
@@ -159,7 +158,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void shouldSayWhyNobodyAnswers() throws Exception {
+    void shouldExplainConnectionFailures() throws Exception {
         store.trouble(request -> new Answer(0, ""));
         assertTold(init(), ExitCode.FAILURE, "sent an incomplete response", "run the command again");
 
@@ -170,7 +169,7 @@ final class S3FailuresTest {
 
     /** What most servers without TLS do. */
     @Test
-    void shouldSayThatAStoreHasNoTls() throws Exception {
+    void shouldReportEndpointWithoutTls() throws Exception {
         try (ServerSocket plain = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             Thread answers = new Thread(() -> {
                 while (!plain.isClosed()) {
@@ -195,7 +194,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void shouldTrustTheAuthorityInTheAddressAndNoOther() throws Exception {
+    void shouldTrustOnlyCaGivenInAddress() throws Exception {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 10);
         server.setHttpsConfigurator(new HttpsConfigurator(ownCertificate()));
         try (FakeS3 secure = new FakeS3(server)) {
@@ -228,7 +227,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void shouldAskForCredentialsAndSettings() {
+    void shouldReportMissingCredentialsAndInvalidSettings() {
         CtlRun none = CtlRun.with(home).run("repo", "init", "s3://backups?endpoint=" + store.url());
         assertTold(none, ExitCode.ACCESS_DENIED, "no S3 credentials were found", "aws configure");
 
@@ -250,7 +249,7 @@ final class S3FailuresTest {
                 "credential_process = /bin/false | get-caller-identity --profile night",
                 "login_session = arn:aws:iam::012345678910:user/me | export-credentials",
             })
-    void shouldNameTheProfileThatGivesNoCredentials(String line, String words) throws Exception {
+    void shouldReportProfileWithoutCredentials(String line, String words) throws Exception {
         Path config = Files.writeString(home.resolve("config"), "[profile night]\nregion = eu-west-1\n" + line + "\n");
 
         CtlRun named = run("s3://backups?profile=night&config_file=" + config, "repo", "init");
@@ -274,13 +273,13 @@ final class S3FailuresTest {
         byte[] bytes = new byte[BYTES];
         new Random(1).nextBytes(bytes);
         Files.write(storage.stage(ARCHIVE), bytes);
-        storage.deliver(ARCHIVE);
+        storage.uploadStaged(ARCHIVE);
         storage.publish(ARCHIVE);
         return bytes;
     }
 
     @Test
-    void shouldSendAgainWhatWasCutOff() throws Exception {
+    void shouldRetryInterruptedPartUpload() throws Exception {
         AtomicInteger parts = new AtomicInteger();
         store.trouble(request -> request.bringsPart() && parts.incrementAndGet() == 1 ? new Answer(0, "") : null);
 
@@ -292,7 +291,7 @@ final class S3FailuresTest {
 
     /** S3 begins its answer before it has done the work, so an error can only stand in its body. */
     @Test
-    void shouldNotBelieveAnAnswerThatHoldsAnError() throws Exception {
+    void shouldDetectErrorInBodyOfOkResponse() throws Exception {
         store.trouble(request ->
                 request.completes() ? Answer.error(200, "InternalError", "We encountered an internal error") : null);
         S3Storage storage = user();
@@ -305,7 +304,7 @@ final class S3FailuresTest {
     }
 
     @Test
-    void shouldTakeAnArchiveThatIsThereThoughTheAnswerWasLost() throws Exception {
+    void shouldAcceptCompletedUploadWhoseResponseWasLost() throws Exception {
         store.trouble(request -> {
             if (!request.completes()) {
                 return null;
@@ -324,7 +323,7 @@ final class S3FailuresTest {
 
     /** The digest of this store says nothing, so the archive is read back. */
     @Test
-    void shouldNotKeepAnArchiveWithOtherBytes() throws Exception {
+    void shouldDeleteArchiveThatDiffersFromUploadedData() throws Exception {
         S3Storage storage = user();
         store.trouble(request -> {
             if (request.method().equals("GET") && request.key().endsWith(ARCHIVE)) {
@@ -340,7 +339,7 @@ final class S3FailuresTest {
 
     /** Somebody with the credentials of the backups deleted or overwrote everything. */
     @Test
-    void shouldReadABucketAsItWas() throws Exception {
+    void shouldReadBucketAsOfEarlierTime() throws Exception {
         S3Storage present = user();
         present.put("catalogue/a.json", "first".getBytes(US_ASCII));
         byte[] bytes = publish(present);
@@ -366,7 +365,7 @@ final class S3FailuresTest {
 
     /** Otherwise a missing permission would end all backups once one was killed. */
     @Test
-    void shouldGoOnWhereItMayNotEndUploads() throws Exception {
+    void shouldContinueWithoutPermissionToAbortUploads() throws Exception {
         store.trouble(request ->
                 request.query().containsKey("uploads") ? Answer.error(403, "AccessDenied", "Access Denied") : null);
 

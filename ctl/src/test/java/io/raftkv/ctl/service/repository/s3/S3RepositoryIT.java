@@ -89,7 +89,7 @@ final class S3RepositoryIT {
 
     /** The program or the store, at any moment after the backup has begun. */
     @Test
-    void shouldEndRightWhenItIsRunAgain() throws Exception {
+    void shouldSucceedWhenRerunAfterKill() throws Exception {
         backUp(repo);
 
         Campaign.of("backups on S3 killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);

@@ -46,7 +46,7 @@ final class S3StorageTest extends RepositoryContract {
     protected void killWhileBringing(String archive) throws Exception {
         S3Storage killed = user();
         Files.writeString(killed.stage(archive), "half");
-        killed.deliver(archive);
+        killed.uploadStaged(archive);
         killed.put("incoming/" + archive + ".entry", new byte[0]);
     }
 }

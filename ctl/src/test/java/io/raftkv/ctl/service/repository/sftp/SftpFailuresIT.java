@@ -58,7 +58,7 @@ final class SftpFailuresIT {
     }
 
     @Test
-    void shouldSayWhyAServerDoesNotLetUsIn() throws Exception {
+    void shouldExplainConnectionAndLoginFailures() throws Exception {
         assertFailed(
                 init(address("user", "nobody", directory)),
                 ExitCode.HOST_NOT_TRUSTED,
@@ -73,7 +73,7 @@ final class SftpFailuresIT {
     }
 
     @Test
-    void shouldSayWhatIsInTheWayOfTheFiles() throws Exception {
+    void shouldExplainFileTransferFailures() throws Exception {
         assertFailed(initWith("exit 127"), ExitCode.NOT_FOUND, "does not support SFTP", "Subsystem sftp internal-sftp");
         assertFailed(
                 initWith("echo Welcome to the storage host, please behave; " + PLAIN),
@@ -87,7 +87,7 @@ final class SftpFailuresIT {
     }
 
     @Test
-    void shouldUnderstandAddressesOrSayWhatIsWrong() {
+    void shouldExplainInvalidAddresses() {
         assertFailed(init("sftp:///srv"), ExitCode.USAGE, "sftp://backup@host/srv/raftkv");
         assertFailed(init("sftp://h/srv?key=x"), ExitCode.USAGE, "'key'", "identity=FILE");
         assertFailed(init("sftp://h/srv?identity=id_backup"), ExitCode.USAGE, "must be an absolute path", "/id_backup");

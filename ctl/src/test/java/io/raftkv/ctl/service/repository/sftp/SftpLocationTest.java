@@ -34,7 +34,7 @@ final class SftpLocationTest {
             sftp://u1@example.org@store:22/srv       | ssh://u1%40example.org@store:22 | /srv
             sftp://store/a+b                         | store                        | /a+b
             """)
-    void shouldFindTheDirectory(String address, String login, String directory) {
+    void shouldParseLoginAndDirectory(String address, String login, String directory) {
         SftpLocation place = SftpLocation.of(new RepositoryAddress(address), Map.of());
 
         assertThat(place.login().destination()).isEqualTo(login);
@@ -43,24 +43,25 @@ final class SftpLocationTest {
 
     /** A timer has neither this environment nor this home. */
     @Test
-    void shouldNameTheFilesThatALaterRunNeeds() throws Exception {
+    void shouldIncludeSshFilesInAddressForScheduledRuns() throws Exception {
         Path configuration = Files.createFile(home.resolve("ssh & config"));
         Path key = Files.createFile(home.resolve("key"));
         RepositoryAddress given = new RepositoryAddress("sftp://store/srv?identity=" + key);
 
-        RepositoryAddress lasting = SftpLocation.lasting(given, Map.of(Hosts.SSH_CONFIG, configuration.toString()));
+        RepositoryAddress lasting =
+                SftpLocation.selfContained(given, Map.of(Hosts.SSH_CONFIG, configuration.toString()));
 
         assertThat(lasting.key()).isEqualTo(given.key());
         assertThat(SftpLocation.of(lasting, Map.of()).login().identity()).contains(key);
         assertThat(SftpLocation.of(lasting, Map.of()).login().configuration()).contains(configuration);
-        assertThat(SftpLocation.lasting(lasting, Map.of())).isEqualTo(lasting);
-        assertThat(SftpLocation.lasting(new RepositoryAddress("sftp://store/srv"), Map.of()))
+        assertThat(SftpLocation.selfContained(lasting, Map.of())).isEqualTo(lasting);
+        assertThat(SftpLocation.selfContained(new RepositoryAddress("sftp://store/srv"), Map.of()))
                 .hasToString("sftp://store/srv");
-        assertThat(SftpLocation.lasting(
+        assertThat(SftpLocation.selfContained(
                         new RepositoryAddress("sftp://store/srv?identity=~/key"), Map.of("HOME", home.toString())))
                 .isEqualTo(given);
         Files.delete(key);
-        assertThatThrownBy(() -> SftpLocation.lasting(given, Map.of()))
+        assertThatThrownBy(() -> SftpLocation.selfContained(given, Map.of()))
                 .isInstanceOfSatisfying(
                         CtlException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.NOT_FOUND));
     }

@@ -86,7 +86,7 @@ final class SftpRepositoryIT {
     }
 
     @Test
-    void shouldKeepBackupsAsADirectoryDoes() throws Exception {
+    void shouldBehaveLikeDirectoryRepository() throws Exception {
         Path key = home.resolve("key");
         succeed("repo", "init", repo, "--name", "main", "--encrypt", "--key-file", key.toString());
         long before = server.logins();
@@ -114,7 +114,7 @@ final class SftpRepositoryIT {
     }
 
     @Test
-    void shouldLeaveWholeBackupsOnlyWhoeverIsKilled() throws Exception {
+    void shouldLeaveOnlyCompleteBackupsWhenAnyProcessIsKilled() throws Exception {
         succeed("repo", "init", repo);
 
         Campaign.of("backups over SFTP killed", KILLS, TORTURE_KILLS).forEachSeed(this::killOnce);
